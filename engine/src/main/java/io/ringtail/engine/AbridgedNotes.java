@@ -74,10 +74,9 @@ public final class AbridgedNotes {
             return size;
         }
         areBasesLogged = false;
-        size = store.parts().memtables.view().active.memtable.copyCausal(key, into, false);
-        List<MemtableHandle> full = store.parts().memtables.view().full;
-        for (int i = 0; size == 0 && i < full.size(); i++) {
-            size = full.get(i).memtable.copyCausal(key, into, false);
+        List<MemtableHandle> all = store.parts().memtables.view().memtables;
+        for (int i = 0; size == 0 && i < all.size(); i++) {
+            size = all.get(i).memtable.copyCausal(key, into, false);
         }
         if (size == 0 && reader.test(key, read) && read.isCollection() && read.size() <= into.length) {
             size = read.encode(into, 0);

@@ -13,7 +13,6 @@ import io.ringtail.engine.compaction.VoidMembers;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.io.ThreadNice;
-import io.ringtail.engine.io.Threads;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -29,7 +28,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -41,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One per store. Looks for work when a flush or a task has ended, when a database was cleared, and every second,
  * because records expire meanwhile. What to merge is {@link CompactionPicker}'s to say, how is
- * {@link CompactionRunner}'s. {@link #wake}, {@link #compactAll} and the counters are safe for concurrent use; one task
- * runs at a time, guarded by {@code taskLock}.
+ * {@link CompactionRunner}'s. {@link #compactAll} and the counters are safe for concurrent use; one task runs at a
+ * time, guarded by {@code taskLock}.
  *
  * <p>A task that fails leaves its inputs as they were and is tried again after a while. A table that was found damaged,
  * or could not be read, is reported and stays as it is: what can be read of it is served. Others are merged without it,
@@ -56,7 +54,7 @@ final class Compactor {
     /** A memtable with the deletion of a large collection is written out so many times sooner. */
     private static final int SOONER_TIMES = 10;
 
-    private final StoreListener listener;
+    private final StoreContext context;
     private final Memtables memtables;
     private final WriteAdmission admission;
     private final Rest rest;
@@ -64,14 +62,12 @@ final class Compactor {
     private final TableInstaller installer;
     private final CompactionOptions compactionOptions;
     private final CompactionPacer pacer;
-    private final @Nullable Thread thread;
+    private final MaintenanceThread thread;
     private final LongSupplier nanos;
     private final long memtableAgeNanos;
     private final Object taskLock = new Object();
 
-    // Guarded by this.
-    private boolean woken;
-    private boolean stopping;
+    // Confined to the caller of runOnce.
     /** Without a thread: when to look for work again, woken or not; woken does not count after a failure. */
     private long nextLookNanos;
 
@@ -92,9 +88,9 @@ final class Compactor {
     private volatile long bytesRead;
     private volatile long bytesWritten;
 
-    Compactor(TableWork shared, StoreOptions storeOptions, CompactionOptions compactionOptions, CompactionPacer pacer) {
-        this.listener = shared.listener();
-        this.memtables = shared.memtables();
+    Compactor(StoreContext context, TableWork shared, CompactionOptions compactionOptions, CompactionPacer pacer) {
+        this.context = context;
+        this.memtables = context.memtables();
         this.admission = shared.admission();
         this.rest = shared.rest();
         this.tableWriter = shared.writer();
@@ -102,26 +98,15 @@ final class Compactor {
         this.compactionOptions = compactionOptions;
         this.pacer = pacer;
         this.voidMembers = new VoidMembers(compactionOptions, this::voidsInMemory);
-        this.nanos = storeOptions.sources().nanos();
+        this.nanos = context.options().sources().nanos();
         this.reclaimPass = new ReclaimPass(tableWriter, nanos);
-        this.memtableAgeNanos = TimeUnit.MILLISECONDS.toNanos(storeOptions.memtableAgeMillis());
+        this.memtableAgeNanos = TimeUnit.MILLISECONDS.toNanos(context.options().memtableAgeMillis());
         this.nextLookNanos = nanos.getAsLong();
-        ThreadFactory threads = storeOptions.threads();
-        this.thread = threads == null ? null : threads.newThread(this::run);
-        if (thread != null) {
-            thread.setName("store-compact");
-        }
+        this.thread = context.maintainers().compacting();
     }
 
     void start() {
-        if (thread != null) {
-            thread.start();
-        }
-    }
-
-    synchronized void wake() {
-        woken = true;
-        notifyAll();
+        thread.start(context.options().threads(), "store-compact", this::run);
     }
 
     private void run() {
@@ -129,11 +114,12 @@ final class Compactor {
         boolean ignored = ThreadNice.yieldToOthers(10);
         long waitMillis = 0;
         boolean hasFailed = false;
-        while (await(waitMillis, hasFailed)) {
+        // After a failure, being woken does not cut the wait short: a full disk would be tried in a loop.
+        while (thread.await(waitMillis, !hasFailed)) {
             waitMillis = IDLE_MILLIS;
             hasFailed = true;
             try {
-                while (!isStopping() && compactOnce(false)) {
+                while (!thread.isStopping() && compactOnce(false)) {
                     waitMillis = 0;
                 }
                 hasFailed = false;
@@ -149,28 +135,24 @@ final class Compactor {
 
     /** One task that is due, for a store without threads; whether there was one. */
     boolean runOnce() {
-        synchronized (this) {
-            long left = nextLookNanos - nanos.getAsLong();
-            if (left > 0 && (!woken || failed)) {
-                return false;
-            }
-            woken = false;
+        boolean isWoken = thread.takeWoken();
+        if (nextLookNanos - nanos.getAsLong() > 0 && (!isWoken || failed)) {
+            return false;
         }
         boolean did = false;
-        boolean failedNow = false;
         long waitMillis = IDLE_MILLIS;
+        failed = false;
         try {
             did = compactOnce(false);
         } catch (IOException e) {
             noteFailure(e);
-            failedNow = true;
+            failed = true;
             waitMillis = retryMillis(e);
         }
-        synchronized (this) {
-            woken |= did;
-            failed = failedNow;
-            nextLookNanos = nanos.getAsLong() + waitMillis * 1_000_000;
+        if (did) {
+            thread.wake();
         }
+        nextLookNanos = nanos.getAsLong() + waitMillis * 1_000_000;
         return did;
     }
 
@@ -179,42 +161,14 @@ final class Compactor {
     }
 
     private void noteFailure(IOException e) {
-        listener
-                .backgroundFailure(
-                        e instanceof CorruptionException
-                                ? "compaction met damage, nothing was dropped"
-                                : "compaction",
-                        e);
-    }
-
-    /** Waits to be woken, or for as long as said; false when the compactor is to stop. */
-    private synchronized boolean await(long millis, boolean hasFailed) {
-        // After a failure, being woken does not cut the wait short: a full disk would be tried in a loop.
-        long deadlineNanos = System.nanoTime() + millis * 1_000_000;
-        while (!stopping && (!woken || hasFailed)) {
-            long left = (deadlineNanos - System.nanoTime()) / 1_000_000;
-            if (left <= 0) {
-                break;
-            }
-            try {
-                wait(left);
-            } catch (InterruptedException e) {
-                // Nobody interrupts this thread to any purpose; stop() sets its flag.
-                continue;
-            }
-        }
-        woken = false;
-        return !stopping;
-    }
-
-    private synchronized boolean isStopping() {
-        return stopping;
+        String what = e instanceof CorruptionException ? "compaction met damage, nothing was dropped" : "compaction";
+        context.listener().backgroundFailure(what, e);
     }
 
     /** Runs tasks until there is none left; for callers who want it now. */
     void compactAll() throws IOException {
         while (compactOnce(true)) {
-            if (isStopping()) {
+            if (thread.isStopping()) {
                 throw new IOException("the store is closed");
             }
         }
@@ -228,8 +182,7 @@ final class Compactor {
             rotateWhenOld();
             // In turns, so that neither starves the other.
             boolean reclaimed = reclaimForRoom();
-            View view = memtables.retainView();
-            try {
+            try (View view = memtables.retainView()) {
                 Horizon horizon = installer.horizon(view, null);
                 Optional<CompactionTask> task = pick(view, horizon);
                 if (task.isEmpty()
@@ -237,8 +190,6 @@ final class Compactor {
                     task = pick(view, horizon);
                 }
                 return (task.isPresent() ? execute(task.get(), view, horizon) : reclaimAtRest(view)) || reclaimed;
-            } finally {
-                memtables.releaseView(view);
             }
         }
     }
@@ -249,15 +200,12 @@ final class Compactor {
         if (pressure == null || !pressure.isOn()) {
             return false;
         }
-        View view = memtables.retainView();
-        try {
+        try (View view = memtables.retainView()) {
             Sstable table = reclaimPass.next(view.tables, pressure.isShort());
             if (table != null && reclaim(table, view, pressure.isShort())) {
                 pressure.reclaimed();
             }
             return table != null;
-        } finally {
-            memtables.releaseView(view);
         }
     }
 
@@ -317,11 +265,10 @@ final class Compactor {
     /** {@link Store#discardNext}. */
     boolean discardOnce(Supplier<TokenRanges> wanted, Set<Long> without) throws IOException {
         synchronized (taskLock) {
-            if (isStopping()) {
+            if (thread.isStopping()) {
                 throw new IOException("the store is closed");
             }
-            View view = memtables.retainView();
-            try {
+            try (View view = memtables.retainView()) {
                 // After the view: what is written once the caller has changed its mind is in none of these tables.
                 TokenRanges ranges = wanted.get();
                 for (Sstable table : view.tables) {
@@ -337,8 +284,6 @@ final class Compactor {
                 return false;
             } catch (UncheckedIOException e) {
                 throw e.getCause();
-            } finally {
-                memtables.releaseView(view);
             }
         }
     }
@@ -358,12 +303,9 @@ final class Compactor {
     }
 
     private boolean voidsInMemory(Key header, Record member) {
-        View view = memtables.retainView();
-        try {
+        try (View view = memtables.retainView()) {
             Record held = new Record();
             return view.active.memtable.get(header, held, ValuePart.NONE) && held.voids(member);
-        } finally {
-            memtables.releaseView(view);
         }
     }
 
@@ -415,25 +357,17 @@ final class Compactor {
         compactions = compactions + 1;
         bytesRead = bytesRead + result.bytesRead();
         bytesWritten = bytesWritten + result.bytesWritten();
-        listener
-                .compacted(
-                        inputs.size(),
-                        result.outputs().size(),
-                        result.bytesRead(),
-                        result.bytesWritten(),
-                        nanos.getAsLong() - startNanos);
+        context.listener().compacted(
+                inputs.size(),
+                result.outputs().size(),
+                result.bytesRead(),
+                result.bytesWritten(),
+                nanos.getAsLong() - startNanos);
         return true;
     }
 
     void stop() {
-        synchronized (this) {
-            stopping = true;
-            notifyAll();
-        }
-        pacer.cancel();
-        if (thread != null) {
-            Threads.join(thread);
-        }
+        thread.stop(pacer::cancel);
     }
 
     long compactions() {

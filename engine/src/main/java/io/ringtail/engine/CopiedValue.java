@@ -81,11 +81,7 @@ final class CopiedValue implements AutoCloseable {
 
     /** Whether it is a copy of just what a command has read, for the key that it writes. */
     boolean isOf(Key source, Record read, Key written) {
-        return !isWritten && hlc == read.hlc() && actor == read.actor() && isSame(from, source) && isSame(to, written);
-    }
-
-    private static boolean isSame(Key a, Key b) {
-        return Key.compare(a.bytes(), 0, a.size(), b.bytes(), 0, b.size()) == 0;
+        return !isWritten && hlc == read.hlc() && actor == read.actor() && from.isSame(source) && to.isSame(written);
     }
 
     @Override

@@ -21,9 +21,7 @@ final class DiskPressure {
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long FLUSH_NANOS_WHEN_SHORT = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final StoreListener listener;
-    private final Memtables memtables;
-    private final StoreLog log;
+    private final StoreContext context;
     private final StoreBackups backups;
     private final Supplier<StoreStatistics> statistics;
     private final DiskReserve reserve;
@@ -42,21 +40,13 @@ final class DiskPressure {
     private boolean wasShort;
 
     DiskPressure(
-            DiskReserve reserve,
-            StoreOptions options,
-            StoreListener listener,
-            Memtables memtables,
-            StoreLog log,
-            StoreBackups backups,
-            Supplier<StoreStatistics> statistics) {
-        this.listener = listener;
-        this.memtables = memtables;
-        this.log = log;
+            StoreContext context, DiskReserve reserve, StoreBackups backups, Supplier<StoreStatistics> statistics) {
+        this.context = context;
         this.backups = backups;
         this.statistics = statistics;
         this.reserve = reserve;
-        directory = options.directory();
-        nanos = options.sources().nanos();
+        directory = context.options().directory();
+        nanos = context.options().sources().nanos();
         untilNanos = nanos.getAsLong();
         flushedNanos = untilNanos;
         roomNanos = untilNanos;
@@ -111,7 +101,7 @@ final class DiskPressure {
         if (cause == null) {
             return kind.adds() && reserve.isTooLarge(bytes) ? refuseLarge(bytes) : null;
         }
-        long logged = log.loggedBytes() + (kind.adds() ? bytes : 0);
+        long logged = context.log().loggedBytes() + (kind.adds() ? bytes : 0);
         if (kind == WriteKind.URGENT || (kind != WriteKind.ADDS && budget.takes(kind, logged))) {
             return null;
         }
@@ -130,16 +120,16 @@ final class DiskPressure {
     boolean asksToWait(WriteKind kind) {
         return isShort()
                 && (kind == WriteKind.MIXED || kind == WriteKind.REMOVES)
-                && budget.asksToWait(kind, log.loggedBytes(), nanos.getAsLong());
+                && budget.asksToWait(kind, context.log().loggedBytes(), nanos.getAsLong());
     }
 
     void look() throws IOException {
         StoreStatistics held = statistics.get();
         reserve.look(directory, held.tableBytes() + Math.max(held.logBytes(), held.memtableBytes()));
-        View view = memtables.view();
+        View view = context.memtables().view();
         long unflushedBytes = Math.min(view.active.memtable.usedBytes() / 2, reserve.sizeBytes() / 8);
         long spareBytes = reserve.spareBytes() - unflushedBytes;
-        budget.renew(spareBytes, reserve.sizeBytes(), log.loggedBytes(), nanos.getAsLong());
+        budget.renew(spareBytes, reserve.sizeBytes(), context.log().loggedBytes(), nanos.getAsLong());
         if (!isShort()) {
             roomNanos = nanos.getAsLong();
         }
@@ -153,13 +143,13 @@ final class DiskPressure {
         }
         wasShort = isShort;
         if (isShort && backups.dropArchive()) {
-            listener.archiveDropped();
+            context.listener().archiveDropped();
         }
         // The log also grows by notes, while the memtable stays empty.
         boolean hasNews = held.memtableEntries() > 0 || held.logBytesWritten() != flushedLogBytes;
         boolean isDue = nanos.getAsLong() - flushedNanos >= (isShort() ? FLUSH_NANOS_WHEN_SHORT : FLUSH_NANOS);
         if (isOn() && hasNews && isDue && view.full.isEmpty()) {
-            memtables.rotateIfActive(view.active);
+            context.memtables().rotateIfActive(view.active);
             flushedNanos = nanos.getAsLong();
             flushedLogBytes = held.logBytesWritten();
         }

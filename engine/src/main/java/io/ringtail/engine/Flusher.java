@@ -3,8 +3,6 @@ package io.ringtail.engine;
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.compaction.CompactionRunner;
 import io.ringtail.engine.io.ThreadNice;
-import io.ringtail.engine.io.Threads;
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -14,7 +12,6 @@ import io.ringtail.engine.resident.Residents.Maintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -24,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Writes full memtables to tables, oldest first, on a thread of its own; when the store has no threads, whenever
  * {@link #runOnce} is called.
  *
- * <p>One per store. {@link #wake}, {@link #awaitFlushed} and the counters are safe for concurrent use;
- * {@link #flushOldest} is confined to the flusher's thread, or, while the log is replayed and that thread does not run
- * yet, to the thread that opens the store.
+ * <p>One per store. {@link #awaitFlushed} and the counters are safe for concurrent use; {@link #flushOldest} is
+ * confined to the flusher's thread, or, while the log is replayed and that thread does not run yet, to the thread that
+ * opens the store.
  *
  * <p>A flush that fails (a full disk, a full heap) leaves nothing behind and is tried again every second; the memtable
  * stays, and is read, as long as it takes.
@@ -47,24 +44,19 @@ final class Flusher {
     /** A rewrite of the log pays only if it leaves at most this part of it. */
     private static final int REWRITTEN_SHARE = 3;
 
-    private final StoreListener listener;
+    private final StoreContext context;
     private final Memtables memtables;
     private final WriteAdmission admission;
     private final Rest rest;
     private final CompactionRunner tableWriter;
     private final TableInstaller installer;
-    private final StoreDirectory directory;
-    private final WriteLock writeLock;
-    private final StoreLog log;
     private final Residents residents;
-    private final @Nullable Thread thread;
+    private final MaintenanceThread thread;
     private final LongSupplier nanos;
     private final StoreOptions options;
     private final DeadBytes deadBytes;
 
     // Guarded by this.
-    private boolean woken;
-    private boolean stopping;
     private @Nullable IOException lastFailure;
     private long retryAtNanos;
 
@@ -78,43 +70,22 @@ final class Flusher {
     private volatile long flushes;
     private volatile long bytesWritten;
 
-    Flusher(
-            TableWork shared,
-            StoreOptions options,
-            StoreDirectory directory,
-            WriteLock writeLock,
-            StoreLog log,
-            Residents residents) {
-        this.listener = shared.listener();
-        this.memtables = shared.memtables();
+    Flusher(StoreContext context, TableWork shared, Residents residents) {
+        this.context = context;
+        this.memtables = context.memtables();
         this.admission = shared.admission();
         this.rest = shared.rest();
         this.tableWriter = shared.writer();
         this.installer = shared.installer();
-        this.directory = directory;
-        this.writeLock = writeLock;
-        this.log = log;
         this.residents = residents;
-        this.nanos = options.sources().nanos();
-        this.options = options;
-        this.deadBytes = new DeadBytes(options);
-        ThreadFactory threads = options.threads();
-        this.thread = threads == null ? null : threads.newThread(this::run);
-        if (thread != null) {
-            thread.setName("store-flush");
-        }
+        this.nanos = context.options().sources().nanos();
+        this.options = context.options();
+        this.deadBytes = new DeadBytes(context.options());
+        this.thread = context.maintainers().flushing();
     }
 
     void start() {
-        if (thread != null) {
-            thread.start();
-        }
-    }
-
-    /** Has the flusher look for work. */
-    synchronized void wake() {
-        woken = true;
-        notifyAll();
+        thread.start(options.threads(), "store-flush", this::run);
     }
 
     /** One flush that is due, for a store without threads; whether there was one. */
@@ -143,7 +114,7 @@ final class Flusher {
 
     /** Makes up for what a full disk kept the start from; whether there was anything. */
     private boolean finishStart() throws IOException {
-        boolean finished = directory.begin();
+        boolean finished = context.directory().begin();
         if (finished && !memtables.tooManyWait()) {
             noteFlushed(); // else what is flushed next says whether there is room
         }
@@ -162,7 +133,7 @@ final class Flusher {
                 return true;
             }
             if (left == Maintenance.PACED
-                    && thread != null
+                    && options.threads() != null
                     && memtables.view().full.isEmpty()) {
                 LockSupport.parkNanos(Math.min(REST_NANOS_MAX, REST * (nanos.getAsLong() - begunNanos)));
             } else {
@@ -187,11 +158,11 @@ final class Flusher {
 
     /** Returns when every memtable that was full at the call is on disk. */
     void awaitFlushed() throws IOException {
-        if (thread == null) {
+        if (options.threads() == null) {
             flushAllHere();
             return;
         }
-        wake();
+        thread.wake();
         List<MemtableHandle> waitedFor = memtables.view().full;
         synchronized (this) {
             lastFailure = null;
@@ -200,7 +171,7 @@ final class Flusher {
                 if (failure != null) {
                     throw failure;
                 }
-                if (stopping) {
+                if (thread.isStopping()) {
                     throw new IOException("the store is closed");
                 }
                 try {
@@ -216,7 +187,7 @@ final class Flusher {
     private void run() {
         // Needed sooner or later, and throttled writers wait for it: somewhat below those who serve.
         boolean ignored = ThreadNice.yieldToOthers(5);
-        while (awaitWork()) {
+        while (thread.await(waitMillis(), true)) {
             try {
                 admission.lookAtDisk();
                 rest.look();
@@ -224,7 +195,7 @@ final class Flusher {
                 maybeShortenLog();
                 maybeDropDead();
                 finishStart();
-                for (boolean hasWork = true; hasWork && !isStopping(); ) {
+                for (boolean hasWork = true; hasWork && !thread.isStopping(); ) {
                     hasWork = flushOldest();
                     if (hasWork) {
                         noteFlushed();
@@ -249,7 +220,7 @@ final class Flusher {
         View view = memtables.retainView();
         boolean needsFlush = false;
         try {
-            long logBytes = log.commitLog().statistics().bytes();
+            long logBytes = context.log().commitLog().statistics().bytes();
             if (view.active != seen) {
                 seen = view.active;
                 logBytesBefore = logBytes;
@@ -259,12 +230,12 @@ final class Flusher {
             needsFlush = logBytes - logBytesBefore >= logBytesMax && view.full.isEmpty();
             if (needsFlush
                     && usedBytes <= logBytesMax / REWRITTEN_SHARE
-                    && new LogRewrite(writeLock, memtables, log, installer, view.active).run()) {
+                    && new LogRewrite(context, installer, view.active).run()) {
                 needsFlush = false;
                 logBytesBefore = logBytes;
             }
         } finally {
-            memtables.releaseView(view);
+            view.close();
             if (needsFlush) {
                 memtables.rotateIfActive(view.active);
             }
@@ -272,39 +243,17 @@ final class Flusher {
     }
 
     private void maybeDropDead() {
-        View view = memtables.retainView();
-        boolean isMostlyDead;
-        try {
-            isMostlyDead = view.full.isEmpty() && deadBytes.areMostOf(view.active.memtable);
-            if (isMostlyDead) {
+        try (View view = memtables.retainView()) {
+            if (view.full.isEmpty() && deadBytes.areMostOf(view.active.memtable)) {
                 view.active.allowanceBytes = deadBytes.allowanceBytes(view.active.memtable);
+                memtables.rotateIfActive(view.active);
             }
-        } finally {
-            memtables.releaseView(view);
-        }
-        if (isMostlyDead) {
-            memtables.rotateIfActive(view.active);
         }
     }
 
-    /** Waits to be woken, or until it is time to look or to try again; false when the flusher is to stop. */
-    private synchronized boolean awaitWork() {
-        boolean retrying = lastFailure != null;
-        while (!woken && !stopping) {
-            try {
-                wait(retrying ? RETRY_MILLIS : LOOK_MILLIS);
-                break;
-            } catch (InterruptedException e) {
-                // Nobody interrupts this thread to any purpose; stop() sets its flag.
-                continue;
-            }
-        }
-        woken = false;
-        return !stopping;
-    }
-
-    private synchronized boolean isStopping() {
-        return stopping;
+    /** Until it is time to look or to try again. */
+    private synchronized long waitMillis() {
+        return lastFailure != null ? RETRY_MILLIS : LOOK_MILLIS;
     }
 
     private synchronized void noteFlushed() {
@@ -322,9 +271,8 @@ final class Flusher {
 
     /** Writes the oldest full memtable out; false when there is none. */
     boolean flushOldest() throws IOException {
-        View view = memtables.retainView();
         running = true;
-        try {
+        try (View view = memtables.retainView()) {
             if (view.full.isEmpty()) {
                 return false;
             }
@@ -332,7 +280,6 @@ final class Flusher {
             return true;
         } finally {
             running = false;
-            memtables.releaseView(view);
         }
     }
 
@@ -371,18 +318,20 @@ final class Flusher {
                 .sum();
         bytesWritten = bytesWritten + bytes;
         flushes = flushes + 1;
-        listener.flushed(
-                flushed.memtable.entryCount(), flushed.memtable.usedBytes(), bytes, nanos.getAsLong() - startNanos);
+        context.listener()
+                .flushed(
+                        flushed.memtable.entryCount(),
+                        flushed.memtable.usedBytes(),
+                        bytes,
+                        nanos.getAsLong() - startNanos);
     }
 
     void stop() {
-        synchronized (this) {
-            stopping = true;
-            notifyAll();
-        }
-        if (thread != null) {
-            Threads.join(thread);
-        }
+        thread.stop(() -> {
+            synchronized (this) {
+                notifyAll();
+            }
+        });
     }
 
     long flushes() {

@@ -5,7 +5,6 @@ import io.ringtail.engine.commitlog.FrameBuffer;
 import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.io.Courtesy;
 import io.ringtail.engine.io.ThreadNice;
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
 import java.io.IOException;
@@ -26,25 +25,16 @@ final class LogRewrite {
     /** Bytes that are copied under the write lock at a time, and the largest value that is. */
     private static final int BATCH_BYTES = 128 << 10;
 
-    private final WriteLock writeLock;
-    private final Memtables memtables;
-    private final StoreLog storeLog;
+    private final StoreContext context;
     private final TableInstaller installer;
     private final CommitLog log;
     private final MemtableHandle active;
 
     /** The caller holds a view with that memtable, and no full one. */
-    LogRewrite(
-            WriteLock writeLock,
-            Memtables memtables,
-            StoreLog storeLog,
-            TableInstaller installer,
-            MemtableHandle active) {
-        this.writeLock = writeLock;
-        this.memtables = memtables;
-        this.storeLog = storeLog;
+    LogRewrite(StoreContext context, TableInstaller installer, MemtableHandle active) {
+        this.context = context;
         this.installer = installer;
-        this.log = storeLog.commitLog();
+        this.log = context.log().commitLog();
         this.active = active;
     }
 
@@ -61,23 +51,20 @@ final class LogRewrite {
 
     /** Returns null if the memtable has to be flushed instead. */
     private @Nullable LogPosition restart() {
-        writeLock.lock();
-        try {
+        return context.writeLock().callLocked(() -> {
             if (!canRun() || !active.memtable.forgetBases()) {
                 return null;
             }
-            LogPosition start = storeLog.restart();
+            LogPosition start = context.log().restart();
             // At once: a quote behind the restart may be a base, and so needs its note.
-            storeLog.notes().logAgain();
+            context.log().notes().logAgain();
             return start;
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 
     /** The caller holds the write lock. */
     private boolean canRun() {
-        return !active.isPatched && memtables.view().active == active && log.writable();
+        return !active.isPatched && context.memtables().view().active == active && log.writable();
     }
 
     private boolean copyRecords() throws IOException {
@@ -90,25 +77,25 @@ final class LogRewrite {
                     return false;
                 }
                 batch.add(cursor.key(), cursor.record());
-                if (batch.size() >= BATCH_BYTES && !add(() -> log.addAll(batch))) {
+                if (batch.size() >= BATCH_BYTES && !add(batch)) {
                     return false;
                 }
             }
-            return add(() -> log.addAll(batch));
+            return add(batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    private boolean add(Runnable entries) throws IOException {
-        writeLock.lock();
+    private boolean add(FrameBuffer batch) throws IOException {
+        context.writeLock().lock();
         try {
             if (!canRun()) {
                 return false;
             }
-            entries.run();
+            log.addAll(batch);
         } finally {
-            writeLock.unlock();
+            context.writeLock().unlock();
         }
         long ignored = log.append();
         return true;

@@ -1,10 +1,4 @@
 package io.ringtail.engine;
 
-/**
- * Wakes the threads that maintain a store. Its parts know them only by this. Safe for concurrent use.
- */
-interface Maintainers {
-    void flushIsDue();
-
-    void compactionIsDue();
-}
+/** The threads that maintain a store. Its parts know them only by this, and wake them when work is due. Immutable. */
+record Maintainers(MaintenanceThread flushing, MaintenanceThread compacting) {}

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Memtables {
     private final StoreOptions options;
+    private final StoreDirectory directory;
     private final WriteLock writeLock;
     private final StoreLog log;
     private final Reclaimer reclaimer;
@@ -40,8 +41,15 @@ final class Memtables {
     @SuppressWarnings("NullAway.Init") // begin sets it
     private volatile View view;
 
-    Memtables(StoreOptions options, WriteLock writeLock, StoreLog log, Reclaimer reclaimer, Maintainers work) {
+    Memtables(
+            StoreOptions options,
+            StoreDirectory directory,
+            WriteLock writeLock,
+            StoreLog log,
+            Reclaimer reclaimer,
+            Maintainers work) {
         this.options = options;
+        this.directory = directory;
         this.writeLock = writeLock;
         this.log = log;
         this.reclaimer = reclaimer;
@@ -51,8 +59,8 @@ final class Memtables {
     /** Puts the first view in place, before anybody else calls. It takes its own references to the tables. */
     void begin(long memtableBytes, List<Sstable> tables, ClearFloors floors) {
         replayedMemtableBytes = memtableBytes;
-        MemtableHandle first = new MemtableHandle(new Memtable(memtableBytes, writeLock), log.replayStart());
-        view = new View(first, List.of(), tables, floors);
+        MemtableHandle first = new MemtableHandle(new Memtable(memtableBytes, writeLock), directory.replayStart());
+        view = new View(first, List.of(), tables, floors, reclaimer);
     }
 
     long replayedMemtableBytes() {
@@ -63,18 +71,13 @@ final class Memtables {
         return view;
     }
 
+    /** The caller closes it. */
     View retainView() {
         while (true) {
             View current = view;
             if (current.tryRetain()) {
                 return current;
             }
-        }
-    }
-
-    void releaseView(View held) {
-        if (held.release()) {
-            reclaimer.execute(held::free);
         }
     }
 
@@ -106,14 +109,8 @@ final class Memtables {
     }
 
     void raiseFloor(int database, long hlc) {
-        writeLock.lock();
-        try {
-            View current = view;
-            replaceView(current.active, current.full, current.tables, current.floors.raise(database, hlc));
-        } finally {
-            writeLock.unlock();
-        }
-        work.compactionIsDue();
+        writeLock.runLocked(() -> replaceView(view.active, view.full, view.tables, view.floors.raise(database, hlc)));
+        work.compacting().wake();
     }
 
     /**
@@ -121,19 +118,19 @@ final class Memtables {
      * next start again.
      */
     void rotateReplayed() {
-        writeLock.lock();
-        try {
+        writeLock.runLocked(() -> {
             View current = view;
             if (!current.active.memtable.isEmpty()) {
                 rotate(0);
             } else if (replayedMemtableBytes != options.memtableBytes()) {
                 Memtable fitting = new Memtable(options.memtableBytes(), writeLock);
                 replaceView(
-                        new MemtableHandle(fitting, log.replayStart()), current.full, current.tables, current.floors);
+                        new MemtableHandle(fitting, directory.replayStart()),
+                        current.full,
+                        current.tables,
+                        current.floors);
             }
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 
     /** Has a memtable written out, if nothing has had it already. Under some stripes that waits for an append. */
@@ -142,14 +139,11 @@ final class Memtables {
             handle.isDue = true;
             return;
         }
-        writeLock.lock();
-        try {
+        writeLock.runLocked(() -> {
             if (view.active == handle && !closed) {
                 rotate(0);
             }
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 
     /**
@@ -176,7 +170,7 @@ final class Memtables {
             fresh = new Memtable(Math.max(capacity, capacityNeeded), writeLock);
         }
         View current = view;
-        LogPosition start = log.isReplaying() ? log.replayStart() : log.restart();
+        LogPosition start = log.isReplaying() ? directory.replayStart() : log.restart();
         if (!log.isReplaying()) {
             log.notes().logAgain();
         }
@@ -185,14 +179,14 @@ final class Memtables {
         full.add(current.active);
         full.addAll(current.full);
         replaceView(new MemtableHandle(fresh, start), full, current.tables, current.floors);
-        work.flushIsDue();
+        work.flushing().wake();
     }
 
     /** The caller holds the write lock. */
     void replaceView(MemtableHandle active, List<MemtableHandle> full, List<Sstable> tables, ClearFloors floors) {
         View old = view;
-        view = new View(active, full, tables, floors);
-        releaseView(old);
+        view = new View(active, full, tables, floors, reclaimer);
+        old.close();
     }
 
     /** Makes a memtable ahead of need, so that no writer waits for its memory to be prepared. */
@@ -230,12 +224,7 @@ final class Memtables {
     }
 
     private boolean lacksSpare(long capacityBytes) {
-        writeLock.lock();
-        try {
-            return !closed && (spare == null || spare.capacityBytes() < capacityBytes);
-        } finally {
-            writeLock.unlock();
-        }
+        return writeLock.callLocked(() -> !closed && (spare == null || spare.capacityBytes() < capacityBytes));
     }
 
     /** Whether so many memtables wait for their flush that a failing one has writes refused. */
@@ -245,26 +234,20 @@ final class Memtables {
 
     /** Whether this call is the one that closes. */
     boolean beginClosing() {
-        writeLock.lock();
-        try {
+        return writeLock.callLocked(() -> {
             boolean first = !closed;
             closed = true;
             return first;
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 
     /** Has the active memtable written out, unless it is empty. */
     void rotateUnlessEmpty() {
-        writeLock.lock();
-        try {
+        writeLock.runLocked(() -> {
             if (!view.active.memtable.isEmpty()) {
                 rotate(0);
             }
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 
     /** Frees the spare memtable and the store's own reference to the view. */
@@ -272,6 +255,6 @@ final class Memtables {
         if (spare != null) {
             spare.close();
         }
-        releaseView(view);
+        view.close();
     }
 }

@@ -50,13 +50,15 @@ final class Rest {
     /** Confined to the thread that compacts. */
     private long reclaimedBytes;
 
-    Rest(StoreOptions options, Memtables memtables, StoreLog log, Supplier<StoreStatistics> statistics) {
-        this.memtables = memtables;
-        this.log = log;
+    Rest(StoreContext context, Supplier<StoreStatistics> statistics) {
+        this.context = context;
+        this.memtables = context.memtables();
+        this.log = context.log();
         this.statistics = statistics;
-        nanos = options.sources().nanos();
-        quietNanosMin = TimeUnit.MILLISECONDS.toNanos(Math.min(QUIET_MILLIS_MAX, options.memtableAgeMillis()));
-        segmentBytes = options.logSegmentBytes();
+        nanos = context.options().sources().nanos();
+        quietNanosMin = TimeUnit.MILLISECONDS.toNanos(
+                Math.min(QUIET_MILLIS_MAX, context.options().memtableAgeMillis()));
+        segmentBytes = context.options().logSegmentBytes();
         lookedNanos = nanos.getAsLong();
     }
 

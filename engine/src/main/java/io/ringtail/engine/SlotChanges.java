@@ -96,12 +96,7 @@ public final class SlotChanges {
 
     /** Has the tokens of all later changes kept for a while; see {@link #forEachToken}. */
     public void keepTokens() {
-        writeLock.lock();
-        try {
-            recent = recent == null ? new int[RECENT_COUNT] : recent;
-        } finally {
-            writeLock.unlock();
-        }
+        writeLock.runLocked(() -> recent = recent == null ? new int[RECENT_COUNT] : recent);
     }
 
     /**

@@ -21,7 +21,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -62,10 +61,10 @@ public final class Spills {
         }
     }
 
+    private final StoreContext context;
     private final StoreListener listener;
     private final WriteLock writeLock;
     private final StoreWrites writes;
-    private final StoreLog log;
     private final LongSupplier throttleNanos;
     private final FileSystem files;
     private final Path directory;
@@ -81,26 +80,20 @@ public final class Spills {
     private volatile long[] mergingTokens = NONE;
     private volatile boolean isStopped;
 
-    Spills(
-            StoreOptions options,
-            StoreListener listener,
-            WriteLock writeLock,
-            StoreWrites writes,
-            StoreLog log,
-            LongSupplier throttleNanos) {
-        this.listener = listener;
-        this.writeLock = writeLock;
+    Spills(StoreContext context, StoreWrites writes, LongSupplier throttleNanos) {
+        this.context = context;
+        this.listener = context.listener();
+        this.writeLock = context.writeLock();
         this.writes = writes;
-        this.log = log;
         this.throttleNanos = throttleNanos;
-        this.files = options.fileSystem();
-        this.directory = options.directory().resolve(DIRECTORY);
-        this.threads = options.threads();
+        this.files = context.options().fileSystem();
+        this.directory = context.options().directory().resolve(DIRECTORY);
+        this.threads = context.options().threads();
     }
 
     /** Goes on with the spills that the log names, and deletes all other files. */
     void recover() throws IOException {
-        byte[] note = log.notes().all().getOrDefault(SpillNote.ID, new byte[0]);
+        byte[] note = context.log().notes().all().getOrDefault(SpillNote.ID, new byte[0]);
         Map<Long, Set<Long>> committed = SpillNote.decode(note).stream()
                 .collect(Collectors.groupingBy(
                         SpillNote.Item::spillNumber,
@@ -125,12 +118,7 @@ public final class Spills {
 
     /** Follows {@link #recover}, when the store takes writes. */
     void start() {
-        writeLock.lock();
-        try {
-            changed();
-        } finally {
-            writeLock.unlock();
-        }
+        writeLock.runLocked(this::changed);
     }
 
     private void tellLoss(IOException cause) {
@@ -197,35 +185,23 @@ public final class Spills {
         if (mergingTokens.length == 0) {
             return;
         }
-        writeLock.lock();
-        try {
+        writeLock.runLocked(() -> {
             while (mergeChunk()) {
                 // Each call goes on where the last one has ended.
             }
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 
     /** Waits until the spills that are committed now are merged. */
     void awaitMerged() {
-        for (Merge last = locked(merges::peekLast); last != null && !isStopped; ) {
+        for (Merge last = writeLock.callLocked(merges::peekLast); last != null && !isStopped; ) {
             if (threads == null) {
                 finish();
             }
-            if (!locked(() -> merges.contains(last))) {
+            if (!writeLock.callLocked(() -> merges.contains(last))) {
                 return;
             }
             LockSupport.parkNanos(PAUSE_NANOS);
-        }
-    }
-
-    private <T extends @Nullable Object> T locked(Supplier<T> question) {
-        writeLock.lock();
-        try {
-            return question.get();
-        } finally {
-            writeLock.unlock();
         }
     }
 
@@ -234,9 +210,9 @@ public final class Spills {
         merges.forEach(merge -> merge.tokens.forEach(token -> items.add(new SpillNote.Item(merge.number, token))));
         mergingTokens = items.stream().mapToLong(SpillNote.Item::token).toArray();
         if (items.isEmpty()) {
-            log.notes().remove(SpillNote.ID);
+            context.log().notes().remove(SpillNote.ID);
         } else {
-            log.notes().put(SpillNote.ID, SpillNote.encode(items));
+            context.log().notes().put(SpillNote.ID, SpillNote.encode(items));
             wake();
         }
     }
@@ -292,23 +268,24 @@ public final class Spills {
 
     /** Merges the next chunk, or ends a spill. Returns false if there is none. */
     private boolean mergeChunk() {
-        Merge merge = locked(merges::peek);
+        Merge merge = writeLock.callLocked(merges::peek);
         if (merge == null) {
             return false;
         }
-        int chunk = locked(() -> merge.nextChunk);
+        int chunk = writeLock.callLocked(() -> merge.nextChunk);
         try {
             if (chunk < merge.file.count()) {
                 SpillCursor cursor = new SpillCursor(merge.file.read(chunk));
-                while (locked(() -> merge.nextChunk == chunk && mergeSome(merge, cursor))) {
-                    giveWay();
+                while (writeLock.callLocked(() -> merge.nextChunk == chunk && mergeSome(merge, cursor))) {
+                    // The lock is not fair: this thread would get it again before a waiting one wakes up.
+                    writeLock.giveWay();
                 }
                 return true;
             }
         } catch (IOException e) {
             tellLoss(e);
         }
-        return locked(() -> end(merge));
+        return writeLock.callLocked(() -> end(merge));
     }
 
     /** Returns whether the chunk has more records. */
@@ -321,11 +298,6 @@ public final class Spills {
             writes.merge(cursor.key, cursor.record(), false);
         }
         return true;
-    }
-
-    /** The lock is not fair: without this, the thread would get it again before a waiting one wakes up. */
-    private void giveWay() {
-        writeLock.giveWay();
     }
 
     private boolean end(Merge merge) {
@@ -341,7 +313,7 @@ public final class Spills {
         try {
             try {
                 long ignored = writes.append();
-                log.awaitDurable();
+                context.log().commitLog().sync();
             } catch (IOException e) {
                 boolean ignored = file.leave();
                 throw e;

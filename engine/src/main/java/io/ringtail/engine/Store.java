@@ -169,7 +169,7 @@ public final class Store implements Closeable {
 
     /** Bytes that wait for {@link #append}. The caller holds the write lock. */
     public int pendingBytes() {
-        return parts.log.pendingBytes();
+        return parts.log.writers().pendingBytes();
     }
 
     /**
@@ -199,21 +199,21 @@ public final class Store implements Closeable {
      * kept.
      */
     public boolean isReadOnlyForGood() {
-        return parts.log.isReadOnlyForGood();
+        return parts.log.commitLog().failure() != null;
     }
 
     /** What is durable. */
     public long durablePosition() {
-        return parts.log.durablePosition();
+        return parts.log.commitLog().syncedPosition();
     }
 
     /** Makes all that was appended durable, now, whatever the policy. */
     public void awaitDurable() throws IOException {
-        parts.log.awaitDurable();
+        parts.log.commitLog().sync();
     }
 
     public SyncPolicy syncPolicy() {
-        return parts.log.syncPolicy();
+        return parts.log.commitLog().policy();
     }
 
     /**
@@ -229,7 +229,7 @@ public final class Store implements Closeable {
                 throw new UncheckedIOException(e);
             }
         }
-        parts.log.syncPolicy(policy);
+        parts.log.commitLog().policy(policy);
     }
 
     /**
@@ -308,8 +308,7 @@ public final class Store implements Closeable {
         if (numbers.keySet().stream().anyMatch(name -> name < StoreDirectory.ATTRIBUTES_OF_OTHERS)) {
             throw new IllegalArgumentException("numbers of the store's own among " + numbers.keySet());
         }
-        parts.directory.manifestLock().lock();
-        try {
+        synchronized (parts.directory) {
             parts.directory.install(
                     state -> {
                         ManifestState next = state;
@@ -319,8 +318,6 @@ public final class Store implements Closeable {
                         return next;
                     },
                     maxHlc());
-        } finally {
-            parts.directory.manifestLock().unlock();
         }
     }
 
@@ -395,13 +392,13 @@ public final class Store implements Closeable {
      * writing just now may still be written.
      */
     public void abandon() throws IOException {
-        parts.abandon();
+        parts.close(false);
     }
 
     /** Makes all that was written durable and closes the files. Nobody may use the store or its sessions afterwards. */
     @Override
     public void close() throws IOException {
-        parts.close();
+        parts.close(true);
     }
 
     /** For the classes of this package. */

@@ -40,10 +40,8 @@ public final class StoreBackups {
     /** With the log from {@code logStart} on, this is all that the store holds. */
     public record Checkpoint(long logStart, SortedMap<Integer, Long> floors, List<Item> tables) {}
 
-    private final StoreListener listener;
-    private final Memtables memtables;
+    private final StoreContext context;
     private final StoreWrites writes;
-    private final StoreLog log;
     private final Spills spills;
     private final StoreDirectory directory;
     private final FileSystem files;
@@ -53,23 +51,14 @@ public final class StoreBackups {
     private volatile long usedNanos;
     private volatile long archiveBytesMax = Long.MAX_VALUE;
 
-    StoreBackups(
-            StoreDirectory directory,
-            StoreOptions options,
-            StoreListener listener,
-            Memtables memtables,
-            StoreWrites writes,
-            StoreLog log,
-            Spills spills) {
-        this.listener = listener;
-        this.memtables = memtables;
+    StoreBackups(StoreContext context, StoreWrites writes, Spills spills) {
+        this.context = context;
         this.writes = writes;
-        this.log = log;
         this.spills = spills;
-        this.directory = directory;
-        this.files = options.fileSystem();
-        this.nanos = options.sources().nanos();
-        this.archive = options.directory().resolve("archive");
+        this.directory = context.directory();
+        this.files = context.options().fileSystem();
+        this.nanos = context.options().sources().nanos();
+        this.archive = context.options().directory().resolve("archive");
     }
 
     /** Takes effect with the next flush. Does not wait. */
@@ -87,13 +76,12 @@ public final class StoreBackups {
         renew();
         ManifestState state;
         List<Sstable> tables;
-        directory.manifestLock().lock();
-        try {
+        synchronized (directory) {
             state = directory.state();
-            tables = memtables.view().tables.stream().filter(Sstable::tryRetain).toList();
+            tables = context.memtables().view().tables.stream()
+                    .filter(Sstable::tryRetain)
+                    .toList();
             pinned.put(name, tables);
-        } finally {
-            directory.manifestLock().unlock();
         }
         List<Item> items = new ArrayList<>();
         for (Sstable table : tables) {
@@ -146,9 +134,9 @@ public final class StoreBackups {
 
     private synchronized @Nullable List<Item> listLogFrom(long position) throws IOException {
         writes.append();
-        log.awaitDurable();
+        context.log().commitLog().sync();
         LogPosition from = LogPosition.of(position);
-        LogPosition end = LogPosition.of(log.durablePosition());
+        LogPosition end = LogPosition.of(context.log().commitLog().syncedPosition());
         if (end.compareTo(from) < 0 || !files.exists(archive)) {
             return null;
         }
@@ -229,7 +217,7 @@ public final class StoreBackups {
             }
             files.syncDirectory(archive);
         } catch (IOException e) {
-            listener.backgroundFailure("archiving the commit log", e);
+            context.listener().backgroundFailure("archiving the commit log", e);
         }
     }
 }

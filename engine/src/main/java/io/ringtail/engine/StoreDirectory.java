@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   directory/tables/        sorted tables, by file id
  * </pre>
  *
- * <p>Opened and closed by the store. Safe for concurrent use; the manifest is guarded by a lock of its own, which is
- * held while it is written, and taken before the store's write lock.
+ * <p>Opened and closed by the store. Safe for concurrent use; the manifest is guarded by the monitor, the <i>manifest
+ * lock</i>, which is held while it is written, and taken before the store's write lock.
  */
 final class StoreDirectory implements Closeable {
     static final String TABLES = "tables";
@@ -54,7 +53,6 @@ final class StoreDirectory implements Closeable {
     private final FileSystem files;
     private final Path path;
     private final Closeable processLock;
-    private final ReentrantLock manifestLock = new ReentrantLock();
     private final Manifest manifest;
     private final AtomicLong nextFileId;
     private final long place;
@@ -178,14 +176,9 @@ final class StoreDirectory implements Closeable {
     }
 
     /** Blocks on the disk. */
-    void noteCaughtUp(long lastHlc) throws IOException {
-        manifestLock.lock();
-        try {
-            mayHaveForgotten = false;
-            install(state -> state, lastHlc);
-        } finally {
-            manifestLock.unlock();
-        }
+    synchronized void noteCaughtUp(long lastHlc) throws IOException {
+        mayHaveForgotten = false;
+        install(state -> state, lastHlc);
     }
 
     /** Notes that writes will be acknowledged before their sync. Blocks on the disk, once in a run. */
@@ -193,12 +186,9 @@ final class StoreDirectory implements Closeable {
         if (!isAllSynced) {
             return;
         }
-        manifestLock.lock();
-        try {
+        synchronized (this) {
             install(state -> state.withAttribute(ATTRIBUTE_ALL_SYNCED, 0), lastHlc);
             isAllSynced = false;
-        } finally {
-            manifestLock.unlock();
         }
     }
 
@@ -215,13 +205,10 @@ final class StoreDirectory implements Closeable {
         if (beginFailure == null) {
             return false;
         }
-        manifestLock.lock();
-        try {
+        synchronized (this) {
             manifest.install(ofThisRun(manifest.state()));
             beginFailure = null;
             return true;
-        } finally {
-            manifestLock.unlock();
         }
     }
 
@@ -261,14 +248,17 @@ final class StoreDirectory implements Closeable {
         return nextFileId.getAndIncrement();
     }
 
+    LogPosition replayStart() {
+        ManifestState state = manifest.state();
+        return new LogPosition(state.logSegment(), state.logOffset());
+    }
+
     /**
      * Up to where the log is known to have been durable: what lies before the place to replay from was, when it was
      * noted, and all of it was at the last clean stop.
      */
     LogPosition logDurableUntil() {
-        ManifestState state = manifest.state();
-        return LogPosition.of(Math.max(
-                new LogPosition(state.logSegment(), state.logOffset()).toLong(), attribute(ATTRIBUTE_LOG_END, 0)));
+        return LogPosition.of(Math.max(replayStart().toLong(), attribute(ATTRIBUTE_LOG_END, 0)));
     }
 
     /** Files among the tables that are none. */
@@ -291,13 +281,8 @@ final class StoreDirectory implements Closeable {
         return opened;
     }
 
-    ReentrantLock manifestLock() {
-        return manifestLock;
-    }
-
-    /** Changes the manifest, durably; table files made before are durable too. The caller holds the manifest lock. */
-    void install(UnaryOperator<ManifestState> change, long lastHlc) throws IOException {
-        assert manifestLock.isHeldByCurrentThread();
+    /** Changes the manifest, durably; table files made before are durable too. */
+    synchronized void install(UnaryOperator<ManifestState> change, long lastHlc) throws IOException {
         files.syncDirectory(tables());
         manifest.install(change.apply(ofThisRun(manifest.state())).withAttribute(ATTRIBUTE_LAST_HLC, lastHlc));
         beginFailure = null;
@@ -312,12 +297,7 @@ final class StoreDirectory implements Closeable {
      * Notes that nothing was lost, so that the next run is of the same incarnation, and misses the log if it has gone.
      */
     void noteCleanStop(long lastHlc, long logEnd) throws IOException {
-        manifestLock.lock();
-        try {
-            install(state -> state.withAttribute(ATTRIBUTE_CLEAN, 1).withAttribute(ATTRIBUTE_LOG_END, logEnd), lastHlc);
-        } finally {
-            manifestLock.unlock();
-        }
+        install(state -> state.withAttribute(ATTRIBUTE_CLEAN, 1).withAttribute(ATTRIBUTE_LOG_END, logEnd), lastHlc);
     }
 
     /** Gives the directory up for other processes. */

@@ -2,22 +2,17 @@ package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.commitlog.LogPosition;
-import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.lock.WriteLock;
-import io.ringtail.engine.manifest.ManifestState;
-import java.io.IOException;
 import java.util.Map;
 
 /**
- * The commit log of a store: its writers, its notes and its sync policy. The store's other parts exist before the log,
- * because the replay needs them. Until {@link #opened} they may only ask {@link #isReplaying} and for positions.
+ * The commit log of a store, with its writers and its notes. The store's other parts exist before the log,
+ * because the replay needs them. Until {@link #opened} they may only ask {@link #isReplaying} and {@link #lastRestart}.
  *
  * <p>Safe for concurrent use, unless a method names a lock. {@link Store} explains the methods that it passes on.
  */
 final class StoreLog {
     private static final long SYNC_LAG_HELD_MILLIS = 1_800;
-
-    private final StoreDirectory directory;
     private final WriteLock writeLock;
 
     @SuppressWarnings("NullAway.Init") // opened sets it
@@ -29,18 +24,14 @@ final class StoreLog {
     @SuppressWarnings("NullAway.Init") // opened sets it
     private Notes notes;
 
-    private boolean isReplaying = true;
+    private volatile boolean isReplaying = true;
 
     /** Guarded by the write lock. */
     private LogPosition lastRestart;
 
-    private volatile SyncPolicy syncPolicy;
-
-    StoreLog(StoreDirectory directory, WriteLock writeLock, SyncPolicy syncPolicy) {
-        this.directory = directory;
+    StoreLog(WriteLock writeLock, LogPosition replayStart) {
         this.writeLock = writeLock;
-        this.syncPolicy = syncPolicy;
-        lastRestart = replayStart();
+        lastRestart = replayStart;
     }
 
     /** Ends the replay. The caller opens the store, and no other thread runs yet. */
@@ -67,15 +58,6 @@ final class StoreLog {
         return notes;
     }
 
-    SyncPolicy syncPolicy() {
-        return syncPolicy;
-    }
-
-    void syncPolicy(SyncPolicy policy) {
-        syncPolicy = policy;
-        log.policy(policy);
-    }
-
     boolean hasPending() {
         writeLock.awaitWriters();
         writeLock.lockFrame();
@@ -86,12 +68,8 @@ final class StoreLog {
         }
     }
 
-    int pendingBytes() {
-        return writers.pendingBytes();
-    }
-
     long durabilityToAwait(boolean wrote) {
-        boolean waits = switch (syncPolicy) {
+        boolean waits = switch (log.policy()) {
             case ALWAYS -> true;
             case EVERYSEC -> wrote && log.syncLagMillis() > SYNC_LAG_HELD_MILLIS;
             case NO -> false;
@@ -101,18 +79,6 @@ final class StoreLog {
         }
         long appended = log.appendedPosition();
         return appended > log.syncedPosition() ? appended : 0;
-    }
-
-    boolean isReadOnlyForGood() {
-        return log.failure() != null;
-    }
-
-    long durablePosition() {
-        return log.syncedPosition();
-    }
-
-    void awaitDurable() throws IOException {
-        log.sync();
     }
 
     long loggedBytes() {
@@ -128,10 +94,5 @@ final class StoreLog {
     LogPosition restart() {
         lastRestart = log.restart();
         return lastRestart;
-    }
-
-    LogPosition replayStart() {
-        ManifestState state = directory.state();
-        return new LogPosition(state.logSegment(), state.logOffset());
     }
 }

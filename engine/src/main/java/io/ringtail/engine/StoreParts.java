@@ -25,7 +25,7 @@ import java.util.Map;
  * Makes and wires the parts of a {@link Store}, starts them, and takes them apart again in the right order. It decides
  * nothing else. Safe for concurrent use once it is made.
  */
-final class StoreParts implements Maintainers {
+final class StoreParts {
     /** A disk is small if it has no room for memtables of this size. */
     private static final long SMALL_DISK_MEMTABLE_BYTES = 256 << 20;
 
@@ -47,7 +47,7 @@ final class StoreParts implements Maintainers {
     final Compactor compactor;
     final StoreRecovery recovery;
 
-    private final StoreListener listener;
+    private final StoreContext context;
     private final Reclaimer reclaimer;
     private final BlockCache blockCache;
     private final ReadAhead readAhead;
@@ -58,21 +58,20 @@ final class StoreParts implements Maintainers {
         long startNanos = asked.sources().nanos().getAsLong();
         DiskReserve reserve = DiskReserve.of(asked);
         options = reserve == null ? asked : reserve.fit(asked);
-        this.listener = listener;
         this.directory = directory;
         this.reclaimer = reclaimer;
         writeLock = new WriteLock(options.cores() > 1, this::needsWholeLock);
-        log = new StoreLog(directory, writeLock, options.syncPolicy());
-        memtables = new Memtables(options, writeLock, log, reclaimer, this);
+        log = new StoreLog(writeLock, directory.replayStart());
+        Maintainers maintainers = new Maintainers(new MaintenanceThread(), new MaintenanceThread());
+        memtables = new Memtables(options, directory, writeLock, log, reclaimer, maintainers);
+        context = new StoreContext(options, listener, directory, writeLock, log, memtables, maintainers);
         writes = new StoreWrites(writeLock, memtables, log, made -> newResidents(made, asked));
         residents = writes.residents();
-        spills = new Spills(options, listener, writeLock, writes, log, this::throttleNanos);
-        backups = new StoreBackups(directory, options, listener, memtables, writes, log, spills);
-        DiskPressure pressure = reserve == null
-                ? null
-                : new DiskPressure(reserve, options, listener, memtables, log, backups, this::statistics);
-        admission = new WriteAdmission(options, listener, directory, memtables, log, pressure);
-        rest = new Rest(options, memtables, log, this::statistics);
+        spills = new Spills(context, writes, this::throttleNanos);
+        backups = new StoreBackups(context, writes, spills);
+        DiskPressure pressure = reserve == null ? null : new DiskPressure(context, reserve, backups, this::statistics);
+        admission = new WriteAdmission(context, pressure);
+        rest = new Rest(context, this::statistics);
 
         blockCache = new BlockCache(options.blockCacheBytes());
         readAhead = new ReadAhead(options.threads(), options.cores());
@@ -83,8 +82,7 @@ final class StoreParts implements Maintainers {
                 (path, e) -> listener.backgroundFailure("delete " + path, e),
                 listener::damageFound,
                 readAhead);
-        installer = new TableInstaller(
-                options, directory, tableContext, writeLock, memtables, log, residents, backups, this);
+        installer = new TableInstaller(context, tableContext, residents, backups);
         CompactionOptions compactionOptions = compactionOptions(options);
         CompactionPacer pacer = new CompactionPacer(CompactionPacer.UNLIMITED);
         CompactionRunner tableWriter = new CompactionRunner(
@@ -95,11 +93,10 @@ final class StoreParts implements Maintainers {
                 compactionOptions,
                 pacer,
                 new Shares(options.threads(), options.cores()));
-        TableWork shared = new TableWork(listener, memtables, admission, rest, tableWriter, installer);
-        flusher = new Flusher(shared, options, directory, writeLock, log, residents);
-        compactor = new Compactor(shared, options, compactionOptions, pacer);
-        recovery = new StoreRecovery(
-                options, listener, directory, writeLock, memtables, log, writes, residents, admission, flusher);
+        TableWork shared = new TableWork(admission, rest, tableWriter, installer);
+        flusher = new Flusher(context, shared, residents);
+        compactor = new Compactor(context, shared, compactionOptions, pacer);
+        recovery = new StoreRecovery(context, writes, residents, admission, flusher);
 
         openTables(tableContext, asked.memtableBytes());
         recover();
@@ -119,20 +116,14 @@ final class StoreParts implements Maintainers {
 
     private Residents newResidents(StoreWrites through, StoreOptions asked) {
         return new Residents(
-                () -> new StoreResidence(
-                        writeLock,
-                        memtables,
-                        through,
-                        log,
-                        this,
-                        options.sources().nanos()),
+                () -> new StoreResidence(context, through),
                 writeLock,
                 residentBytes(asked, options),
                 directory.actor() * GOLDEN_RATIO);
     }
 
     StoreSession session() {
-        return new StoreSession(memtables, writes, writeLock);
+        return new StoreSession(context, writes);
     }
 
     private long throttleNanos() {
@@ -144,18 +135,8 @@ final class StoreParts implements Maintainers {
         return log.isReplaying() || memtables.view().active.memtable.isOverfull() || spills.isMerging();
     }
 
-    @Override
-    public void flushIsDue() {
-        flusher.wake();
-    }
-
-    @Override
-    public void compactionIsDue() {
-        compactor.wake();
-    }
-
-    private void openTables(SstableContext context, long replayedMemtableBytes) throws IOException {
-        List<Sstable> tables = directory.openTables(context);
+    private void openTables(SstableContext tableContext, long replayedMemtableBytes) throws IOException {
+        List<Sstable> tables = directory.openTables(tableContext);
         tellUnusualFiles(tables);
         memtables.begin(replayedMemtableBytes, tables, floors(directory.state()));
         // By the thread that would unmap them, so never after that.
@@ -173,7 +154,6 @@ final class StoreParts implements Maintainers {
             memtables.free();
             throw e;
         }
-        admission.begin();
         rest.replayed(log.commitLog().bytes());
         try {
             recovery.apply(deltas);
@@ -192,13 +172,13 @@ final class StoreParts implements Maintainers {
     }
 
     private void tellUnusualFiles(List<Sstable> tables) throws IOException {
-        directory.unknownTables().forEach(listener::unknownFile);
+        directory.unknownTables().forEach(context.listener()::unknownFile);
         List<Path> untold = tables.stream()
                 .filter(table -> !table.tellsResidency())
                 .map(Sstable::path)
                 .toList();
         if (!untold.isEmpty()) {
-            listener.residencyUnknown(untold.getFirst(), untold.size());
+            context.listener().residencyUnknown(untold.getFirst(), untold.size());
         }
     }
 
@@ -223,14 +203,11 @@ final class StoreParts implements Maintainers {
     }
 
     StoreStatistics statistics() {
-        View current = memtables.retainView();
-        try {
+        try (View current = memtables.retainView()) {
             CommitLogStatistics logged = log.commitLog().statistics();
-            long memtableBytes = current.active.memtable.usedBytes();
-            long memtableEntries = current.active.memtable.entryCount();
-            for (MemtableHandle handle : current.full) {
+            long memtableBytes = 0;
+            for (MemtableHandle handle : current.memtables) {
                 memtableBytes += handle.memtable.usedBytes();
-                memtableEntries += handle.memtable.entryCount();
             }
             long tableBytes = 0;
             long tableEntries = 0;
@@ -242,7 +219,7 @@ final class StoreParts implements Maintainers {
             }
             return new StoreStatistics(
                     memtableBytes,
-                    memtableEntries,
+                    current.entriesInMemtables(),
                     current.full.size(),
                     blockCache.bytes(),
                     blockCache.hits(),
@@ -266,8 +243,6 @@ final class StoreParts implements Maintainers {
                     compactor.bytesWritten(),
                     flusher.isRunning(),
                     compactor.isRunning());
-        } finally {
-            memtables.releaseView(current);
         }
     }
 
@@ -285,7 +260,8 @@ final class StoreParts implements Maintainers {
         return did;
     }
 
-    void abandon() throws IOException {
+    /** @param isClean whether the log is made durable, or left as by a process that has died */
+    void close(boolean isClean) throws IOException {
         if (!memtables.beginClosing()) {
             return;
         }
@@ -293,20 +269,10 @@ final class StoreParts implements Maintainers {
             spills.stop();
             compactor.stop();
             flusher.stop();
-            log.commitLog().abandon();
-        } finally {
-            free();
-        }
-    }
-
-    void close() throws IOException {
-        if (!memtables.beginClosing()) {
-            return;
-        }
-        try {
-            spills.stop();
-            compactor.stop();
-            flusher.stop();
+            if (!isClean) {
+                log.commitLog().abandon();
+                return;
+            }
             log.commitLog().close();
             if (log.commitLog().failure() == null) {
                 noteCleanStop();
@@ -325,7 +291,7 @@ final class StoreParts implements Maintainers {
             directory.noteCleanStop(
                     installer.maxHlc(memtables.view()), log.commitLog().appendedPosition());
         } catch (DiskFullException e) {
-            listener.backgroundFailure("noting a clean stop", e);
+            context.listener().backgroundFailure("noting a clean stop", e);
         }
     }
 

@@ -5,7 +5,6 @@ import io.ringtail.engine.commitlog.CommitLogDump;
 import io.ringtail.engine.commitlog.CommitLogOptions;
 import io.ringtail.engine.commitlog.CommitLogReplay;
 import io.ringtail.engine.io.DiskFullException;
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.MemtableWriter;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -25,12 +24,10 @@ import org.jspecify.annotations.Nullable;
  * fills a store takes the same way. Confined to the thread that opens the store.
  */
 final class StoreRecovery {
-    private final StoreOptions options;
-    private final StoreListener listener;
+    private final StoreContext context;
     private final StoreDirectory directory;
-    private final WriteLock writeLock;
+    private final StoreOptions options;
     private final Memtables memtables;
-    private final StoreLog log;
     private final StoreWrites writes;
     private final Residents residents;
     private final WriteAdmission admission;
@@ -42,22 +39,11 @@ final class StoreRecovery {
     private int replayUnflushed;
 
     StoreRecovery(
-            StoreOptions options,
-            StoreListener listener,
-            StoreDirectory directory,
-            WriteLock writeLock,
-            Memtables memtables,
-            StoreLog log,
-            StoreWrites writes,
-            Residents residents,
-            WriteAdmission admission,
-            Flusher flusher) {
-        this.options = options;
-        this.listener = listener;
-        this.directory = directory;
-        this.writeLock = writeLock;
-        this.memtables = memtables;
-        this.log = log;
+            StoreContext context, StoreWrites writes, Residents residents, WriteAdmission admission, Flusher flusher) {
+        this.context = context;
+        this.directory = context.directory();
+        this.options = context.options();
+        this.memtables = context.memtables();
         this.writes = writes;
         this.residents = residents;
         this.admission = admission;
@@ -68,11 +54,11 @@ final class StoreRecovery {
         return new CommitLogReplay() {
             @Override
             public void record(Key key, Record record) throws IOException {
-                writeLock.lock();
+                context.writeLock().lock();
                 try {
                     MemtableWriter ignored = memtables.putIntoMemtable(null, key, record, false);
                 } finally {
-                    writeLock.unlock();
+                    context.writeLock().unlock();
                 }
                 deltas.met(key, record);
                 flushReplayed();
@@ -111,7 +97,7 @@ final class StoreRecovery {
             for (Key key : deltas.apply(residents)) {
                 String what = "the last changes of the key " + CommitLogDump.printable(key) + " in database "
                         + key.database() + " are left out, because an earlier change or a page of it is lost";
-                listener.backgroundFailure("replay of the commit log", new IOException(what));
+                context.listener().backgroundFailure("replay of the commit log", new IOException(what));
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -128,9 +114,9 @@ final class StoreRecovery {
                         .withDurableUntil(directory.logDurableUntil())
                         .withSources(
                                 options.sources().nanos(), options.sources().randoms()),
-                log.replayStart(),
+                directory.replayStart(),
                 replayInto(noted, deltas),
-                writeLock.frameLock(),
+                context.writeLock().frameLock(),
                 admission.new LogEvents());
     }
 
@@ -140,8 +126,8 @@ final class StoreRecovery {
      * it was made to.
      */
     private void replayPatch(Key key, ValuePatch patch) throws IOException {
-        writeLock.lock();
-        try (StoreSession held = new StoreSession(memtables, writes, writeLock)) {
+        context.writeLock().lock();
+        try (StoreSession held = new StoreSession(context, writes)) {
             if (memtables.view().active.memtable.writer().patch(key, patch)) {
                 return;
             }
@@ -152,7 +138,7 @@ final class StoreRecovery {
                 memtables.putGrowing(null, key, patch.applyTo(base, new Record()));
             }
         } finally {
-            writeLock.unlock();
+            context.writeLock().unlock();
         }
     }
 
@@ -186,7 +172,7 @@ final class StoreRecovery {
         IOException problem = unbegun != null ? unbegun : replayFlushFailure;
         if (problem != null) {
             admission.flushFailed(problem);
-            flusher.wake();
+            context.maintainers().flushing().wake();
         }
     }
 }

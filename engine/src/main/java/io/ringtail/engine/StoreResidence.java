@@ -1,6 +1,5 @@
 package io.ringtail.engine;
 
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -9,32 +8,17 @@ import io.ringtail.engine.resident.ResidentHost;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.function.LongSupplier;
 
 /** A store as its resident collections see it. Guarded by the write lock, as {@link ResidentHost} says. */
 final class StoreResidence implements ResidentHost {
-    private final WriteLock writeLock;
-    private final Memtables memtables;
+    private final StoreContext context;
     private final StoreWrites writes;
-    private final StoreLog log;
-    private final Maintainers work;
-    private final LongSupplier nanos;
     private final StoreSession session;
 
-    StoreResidence(
-            WriteLock writeLock,
-            Memtables memtables,
-            StoreWrites writes,
-            StoreLog log,
-            Maintainers work,
-            LongSupplier nanos) {
-        this.writeLock = writeLock;
-        this.memtables = memtables;
+    StoreResidence(StoreContext context, StoreWrites writes) {
+        this.context = context;
         this.writes = writes;
-        this.log = log;
-        this.work = work;
-        this.nanos = nanos;
-        this.session = new StoreSession(memtables, writes, writeLock);
+        this.session = new StoreSession(context, writes);
     }
 
     @Override
@@ -54,7 +38,7 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public RecordCursor scanMembers(Key key, int type, Record header) {
-        try (StoreSession own = new StoreSession(memtables, writes, writeLock)) {
+        try (StoreSession own = new StoreSession(context, writes)) {
             if (own.get(key, header, true) == Lookup.MISSING) {
                 header.clear();
             }
@@ -66,7 +50,7 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public void warm(Key key) {
-        try (StoreSession own = new StoreSession(memtables, writes, writeLock)) {
+        try (StoreSession own = new StoreSession(context, writes)) {
             Lookup ignored = own.get(key, new Record(), true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -90,27 +74,27 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public long floor(int database) {
-        return memtables.view().floors.of(database);
+        return context.memtables().view().floors.of(database);
     }
 
     @Override
     public long logStart() {
-        return log.lastRestart().toLong();
+        return context.log().lastRestart().toLong();
     }
 
     @Override
     public long loggedBytes() {
-        return log.loggedBytes();
+        return context.log().loggedBytes();
     }
 
     @Override
     public long nanos() {
-        return nanos.getAsLong();
+        return context.options().sources().nanos().getAsLong();
     }
 
     @Override
     public void wake() {
-        work.flushIsDue();
+        context.maintainers().flushing().wake();
     }
 
     @Override

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It holds the view it reads from one use to the next, so that a turn of an event loop costs one reference and not
  * one for each read: call {@link #release} when the turn ends, or memtables and tables that are no longer in use stay
  * in memory. A write that replaces the store's view is seen at once all the same.
+ *
+ * <p>It is one file because it is the one interface for reads, writes and scans, which share that view.
  */
 public final class StoreSession implements AutoCloseable {
     /**
@@ -73,10 +75,10 @@ public final class StoreSession implements AutoCloseable {
     @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
     private long touched;
 
-    StoreSession(Memtables memtables, StoreWrites writes, WriteLock writeLock) {
-        this.memtables = memtables;
+    StoreSession(StoreContext context, StoreWrites writes) {
+        this.memtables = context.memtables();
         this.writes = writes;
-        this.writeLock = writeLock;
+        this.writeLock = context.writeLock();
     }
 
     /** The store's newest view, held until {@link #release} or until there is a newer one. */
@@ -99,7 +101,7 @@ public final class StoreSession implements AutoCloseable {
         View view = held;
         if (view != null) {
             held = null;
-            memtables.releaseView(view);
+            view.close();
         }
     }
 
@@ -472,7 +474,7 @@ public final class StoreSession implements AutoCloseable {
                     return Acceptance.ACCEPTED;
                 }
                 case REFUSED, REFUSED_MERGED -> {
-                    return refused(writes.refuser().refusedHlc(), writes.refuser().refusedActor());
+                    return refuse(writes.refuser().refusedHlc(), writes.refuser().refusedActor());
                 }
                 case NO_ROOM -> {
                     // There is a new memtable, and the one that was active is among the full ones.
@@ -492,7 +494,7 @@ public final class StoreSession implements AutoCloseable {
                 return Acceptance.COLD;
             }
         }
-        return refused(floor, FLOOR_ACTOR);
+        return refuse(floor, FLOOR_ACTOR);
     }
 
     /** The version that hid the record refused last: its hybrid time, unsigned. */
@@ -508,12 +510,8 @@ public final class StoreSession implements AutoCloseable {
         return refusedActor;
     }
 
-    /** What a refusal comes to that is not the store's: as if this version hid the record. */
+    /** Notes the version that hides a record. Also for a refusal that is not the store's: as if this version hid it. */
     public Acceptance refuse(long hlc, long actor) {
-        return refused(hlc, actor);
-    }
-
-    private Acceptance refused(long hlc, long actor) {
         refusedHlc = hlc;
         refusedActor = actor;
         return Acceptance.REFUSED;
@@ -560,7 +558,7 @@ public final class StoreSession implements AutoCloseable {
     }
 
     private Acceptance refusedBy(Record holder, Key key, Record record) {
-        refused(holder.hidingHlc(record), holder.hidingActor(record));
+        refuse(holder.hidingHlc(record), holder.hidingActor(record));
         if (!holder.covers(record)) {
             writes.merge(key, record, false);
         }
@@ -640,13 +638,10 @@ public final class StoreSession implements AutoCloseable {
     private StoreCursor scan(
             long fromToken, long throughToken, @Nullable Key behind, int database, long voidThrough, ValuePart part) {
         View view = memtables.retainView();
-        long floor = database == ALL_DATABASES ? 0 : later(view.floors.of(database), voidThrough);
+        long floor = database == ALL_DATABASES ? 0 : View.greater(view.floors.of(database), voidThrough);
         List<RecordCursor> sources = new ArrayList<>();
         try {
-            if (holdsLater(view.active.memtable.maxHlc(), floor)) {
-                sources.add(cursor(view.active.memtable, fromToken, throughToken, behind, part));
-            }
-            for (MemtableHandle handle : view.full) {
+            for (MemtableHandle handle : view.memtables) {
                 if (holdsLater(handle.memtable.maxHlc(), floor)) {
                     sources.add(cursor(handle.memtable, fromToken, throughToken, behind, part));
                 }
@@ -658,19 +653,15 @@ public final class StoreSession implements AutoCloseable {
                         && Long.compareUnsigned(view.minTokens[i], throughToken) <= 0) {
                     sources.add(behind == null
                             ? view.tableArray[i].cursor(fromToken, throughToken, part)
-                            : new BehindCursor(view.tableArray[i].cursorNear(behind, throughToken, part), behind));
+                            : view.tableArray[i].cursorBehind(behind, throughToken, part));
                 }
             }
             return new ViewCursor(memtables, view, new MergingCursor(sources), database != ALL_DATABASES);
         } catch (RuntimeException e) {
             sources.forEach(RecordCursor::close);
-            memtables.releaseView(view);
+            view.close();
             throw e;
         }
-    }
-
-    private static long later(long a, long b) {
-        return Long.compareUnsigned(a, b) >= 0 ? a : b;
     }
 
     private static boolean holdsLater(long maxHlc, long floor) {
@@ -686,55 +677,6 @@ public final class StoreSession implements AutoCloseable {
     public void close() {
         forgetCopied();
         release();
-    }
-
-    /** Passes over the few keys of a table's block that are not behind one. */
-    private static final class BehindCursor implements RecordCursor {
-        private final RecordCursor near;
-        private final Key behind;
-        private boolean isBehind;
-
-        BehindCursor(RecordCursor near, Key behind) {
-            this.near = near;
-            this.behind = behind;
-        }
-
-        @Override
-        public boolean next() {
-            while (near.next()) {
-                Key key = near.key();
-                if (isBehind || Key.compare(key.bytes(), 0, key.size(), behind.bytes(), 0, behind.size()) > 0) {
-                    isBehind = true;
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        @Override
-        public Key key() {
-            return near.key();
-        }
-
-        @Override
-        public Record record() {
-            return near.record();
-        }
-
-        @Override
-        public void rest() {
-            near.rest();
-        }
-
-        @Override
-        public void readWhole() {
-            near.readWhole();
-        }
-
-        @Override
-        public void close() {
-            near.close();
-        }
     }
 
     /** Holds a view for as long as a scan reads it, and passes over what has been cleared, or has it be empty. */
@@ -796,7 +738,7 @@ public final class StoreSession implements AutoCloseable {
                 if (metInVain > 0) {
                     writeOutIfWorn(memtables, view.active, view.metInVain.addAndGet(metInVain));
                 }
-                memtables.releaseView(view);
+                view.close();
             }
         }
     }

@@ -234,12 +234,7 @@ final class StoreWrites {
     }
 
     void mergeListener(MergeListener listener) {
-        writeLock.lock();
-        try {
-            mergeListener = listener;
-        } finally {
-            writeLock.unlock();
-        }
+        writeLock.runLocked(() -> mergeListener = listener);
     }
 
     void clear(int database, long hlc) {
@@ -265,12 +260,9 @@ final class StoreWrites {
 
     /** Tells of keys that have gone without a write. */
     void discarded() {
-        writeLock.lock();
-        try {
+        writeLock.runLocked(() -> {
             changes.allChanged();
             residents.cleared();
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 }

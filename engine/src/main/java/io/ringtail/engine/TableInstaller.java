@@ -4,7 +4,6 @@ import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.compaction.Horizon;
 import io.ringtail.engine.compaction.TombstoneRule;
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.manifest.ManifestState;
 import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.sstable.Sstable;
@@ -29,39 +28,26 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class TableInstaller {
-    private final StoreOptions options;
+    private final StoreContext context;
+    private final StoreLog log;
     private final StoreDirectory directory;
     private final SstableContext tableContext;
-    private final WriteLock writeLock;
     private final Memtables memtables;
-    private final StoreLog log;
     private final Residents residents;
     private final StoreBackups backups;
-    private final Maintainers work;
     private final StoppedClocks stoppedClocks = new StoppedClocks();
 
     private volatile TombstoneRule tombstoneRule;
 
-    TableInstaller(
-            StoreOptions options,
-            StoreDirectory directory,
-            SstableContext tableContext,
-            WriteLock writeLock,
-            Memtables memtables,
-            StoreLog log,
-            Residents residents,
-            StoreBackups backups,
-            Maintainers work) {
-        this.options = options;
-        this.directory = directory;
+    TableInstaller(StoreContext context, SstableContext tableContext, Residents residents, StoreBackups backups) {
+        this.context = context;
+        this.log = context.log();
+        this.directory = context.directory();
         this.tableContext = tableContext;
-        this.writeLock = writeLock;
-        this.memtables = memtables;
-        this.log = log;
+        this.memtables = context.memtables();
         this.residents = residents;
         this.backups = backups;
-        this.work = work;
-        tombstoneRule = options.tombstoneRule();
+        tombstoneRule = context.options().tombstoneRule();
     }
 
     StoppedClocks stoppedClocks() {
@@ -74,15 +60,15 @@ final class TableInstaller {
 
     void tombstoneRule(TombstoneRule rule) {
         tombstoneRule = rule;
-        work.compactionIsDue();
+        context.maintainers().compacting().wake();
     }
 
     /** What may be taken for all there is, now; see {@link View#horizon}. */
     Horizon horizon(View of, @Nullable MemtableHandle flushed) {
         // The rule first: whoever makes it stricter does so before there can be anything that the older one overlooks.
         TombstoneRule rule = tombstoneRule;
-        long nowMillis =
-                stoppedClocks.earliestMillis(options.sources().wallMillis().getAsLong());
+        long nowMillis = stoppedClocks.earliestMillis(
+                context.options().sources().wallMillis().getAsLong());
         // A command with an earlier clock has committed by now, but perhaps to a memtable that the memtables.view()
         // lacks.
         return of.horizon(flushed, of.active == memtables.view().active ? nowMillis : 0, rule);
@@ -92,8 +78,8 @@ final class TableInstaller {
     void installFlush(MemtableHandle flushed, List<Sstable> added) throws IOException {
         if (!log.isReplaying()) {
             // Waits out whoever is writing, then makes all that was written durable.
-            writeLock.lock();
-            writeLock.unlock();
+            context.writeLock().lock();
+            context.writeLock().unlock();
             log.commitLog().append();
             log.commitLog().sync();
         }
@@ -109,28 +95,19 @@ final class TableInstaller {
         // No backup may begin in between: it would need segments that were not archived.
         synchronized (backups) {
             backups.archiveBefore(start);
-            directory.manifestLock().lock();
-            try {
+            synchronized (directory) {
                 install(state -> state.withLogPosition(start.segmentId(), start.offset()), List.of(), added, flushed);
-            } finally {
-                directory.manifestLock().unlock();
             }
         }
         if (!log.isReplaying()) {
-            log.commitLog().releaseBefore(log.replayStart());
+            log.commitLog().releaseBefore(directory.replayStart());
         }
-        work.compactionIsDue();
+        context.maintainers().compacting().wake();
     }
 
     /** The log keeps the deltas of trees until their write-back is durable. */
     private LogPosition startBeforeDeltas(LogPosition wanted) throws IOException {
-        long start;
-        writeLock.lock();
-        try {
-            start = residents.logStartBefore(wanted.toLong());
-        } finally {
-            writeLock.unlock();
-        }
+        long start = context.writeLock().callLocked(() -> residents.logStartBefore(wanted.toLong()));
         long ignored = log.commitLog().append();
         log.commitLog().sync();
         return LogPosition.of(start);
@@ -163,7 +140,7 @@ final class TableInstaller {
             if (!installed && !directory.isUncertain()) {
                 tables.forEach(Sstable::markObsolete);
                 for (CompactionResult.Output output : outputs.subList(tables.size(), outputs.size())) {
-                    options.fileSystem().delete(output.path());
+                    context.options().fileSystem().delete(output.path());
                 }
             }
             tables.forEach(Sstable::release);
@@ -172,11 +149,8 @@ final class TableInstaller {
 
     /** Puts tables in the place of others. */
     void installCompaction(List<Sstable> removed, List<Sstable> added) throws IOException {
-        directory.manifestLock().lock();
-        try {
+        synchronized (directory) {
             install(UnaryOperator.identity(), removed, added, null);
-        } finally {
-            directory.manifestLock().unlock();
         }
         removed.forEach(Sstable::markObsolete);
     }
@@ -201,8 +175,7 @@ final class TableInstaller {
                     return next;
                 },
                 maxHlc(before));
-        writeLock.lock();
-        try {
+        context.writeLock().runLocked(() -> {
             View current = memtables.view();
             List<Sstable> tables = new ArrayList<>(current.tables);
             tables.removeAll(removed);
@@ -210,21 +183,15 @@ final class TableInstaller {
             List<MemtableHandle> full = new ArrayList<>(current.full);
             full.remove(flushed);
             memtables.replaceView(current.active, full, tables, current.floors);
-        } finally {
-            writeLock.unlock();
-        }
+        });
     }
 
     long maxHlc(View of) {
-        long max = greater(directory.lastHlc(), greater(of.olderMaxHlc, of.active.memtable.maxHlc()));
-        max = greater(max, residents.maxHlc());
+        long max = View.greater(directory.lastHlc(), View.greater(of.olderMaxHlc, of.active.memtable.maxHlc()));
+        max = View.greater(max, residents.maxHlc());
         for (int database = 0; database < of.floors.size(); database++) {
-            max = greater(max, of.floors.of(database));
+            max = View.greater(max, of.floors.of(database));
         }
         return max;
-    }
-
-    private static long greater(long a, long b) {
-        return Long.compareUnsigned(a, b) >= 0 ? a : b;
     }
 }

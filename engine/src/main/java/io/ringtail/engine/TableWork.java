@@ -5,10 +5,4 @@ import io.ringtail.engine.compaction.CompactionRunner;
 /**
  * The parts of a store that flushes and compactions both work with. Immutable.
  */
-record TableWork(
-        StoreListener listener,
-        Memtables memtables,
-        WriteAdmission admission,
-        Rest rest,
-        CompactionRunner writer,
-        TableInstaller installer) {}
+record TableWork(WriteAdmission admission, Rest rest, CompactionRunner writer, TableInstaller installer) {}

@@ -60,10 +60,6 @@ final class ValueCopies {
         boolean isOf(long baseHlc, long baseActor) {
             return hlc == baseHlc && actor == baseActor;
         }
-
-        boolean isOf(Key other) {
-            return Key.compare(key.bytes(), 0, key.size(), other.bytes(), 0, other.size()) == 0;
-        }
     }
 
     private final Memtables memtables;
@@ -84,7 +80,7 @@ final class ValueCopies {
 
     private @Nullable Copy underWay(Key key) {
         for (Copy copy : copies) {
-            if (!copy.isMade && copy.isOf(key)) {
+            if (!copy.isMade && copy.key.isSame(key)) {
                 return copy;
             }
         }
@@ -99,7 +95,7 @@ final class ValueCopies {
         for (Copy copy : copies) {
             if (copy.isMade
                     && copy.target.memtable == active
-                    && copy.isOf(key)
+                    && copy.key.isSame(key)
                     && (copy.isOfNothing ? isEmpty(active, key) : copy.isOf(patch.baseHlc(), patch.baseActor()))) {
                 copies.remove(copy);
                 return writer.patch(key, patch, copy.room);
@@ -123,7 +119,7 @@ final class ValueCopies {
         return copies.stream()
                 .anyMatch(copy -> copy.isMade
                         && copy.target == active
-                        && copy.isOf(key)
+                        && copy.key.isSame(key)
                         && (copy.isOfNothing ? held.wholeValueSize() == 0 : copy.isOf(held.hlc(), held.actor())));
     }
 
@@ -201,7 +197,7 @@ final class ValueCopies {
     private Copy takeRoom(Key key, int size) {
         MemtableHandle active = memtables.view().active;
         boolean areMany = copies.size() >= UNUSED_MAX;
-        copies.removeIf(copy -> copy.isMade && (areMany || copy.target != active || copy.isOf(key)));
+        copies.removeIf(copy -> copy.isMade && (areMany || copy.target != active || copy.key.isSame(key)));
         Place place = takePlace(key, size);
         Copy begun = new Copy(key, place.target, place.room);
         copies.add(begun);
@@ -214,12 +210,7 @@ final class ValueCopies {
     /** Takes room for a value of another key. Not to be called with the write lock held. */
     Place take(Key key, int size) {
         memtables.prepareSpareFor(key, size);
-        writeLock.lock();
-        try {
-            return takePlace(key, size);
-        } finally {
-            writeLock.unlock();
-        }
+        return writeLock.callLocked(() -> takePlace(key, size));
     }
 
     private Place takePlace(Key key, int size) {
@@ -255,17 +246,14 @@ final class ValueCopies {
     }
 
     private void end(Copy copy, Record versions, boolean isMade) {
-        writeLock.lock();
-        try {
+        writeLock.runLocked(() -> {
             copy.hlc = versions.hlc();
             copy.actor = versions.actor();
             copy.isMade = isMade;
             if (!isMade) {
                 copies.remove(copy);
             }
-        } finally {
-            writeLock.unlock();
-        }
+        });
         copy.ended.countDown();
         copy.target.release();
     }

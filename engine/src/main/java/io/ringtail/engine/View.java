@@ -10,8 +10,10 @@ import io.ringtail.engine.sstable.Sstable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,13 +27,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: {@code tables} are ordered by greatest hybrid time, descending: once a lookup holds a register newer
  * than that of the next table, no later table can change the answer.
  */
-final class View {
+final class View implements AutoCloseable {
     private static final Comparator<Sstable> NEWEST_FIRST =
             (a, b) -> Long.compareUnsigned(b.properties().maxHlc(), a.properties().maxHlc());
 
     final MemtableHandle active;
     /** Full memtables, newest first. */
     final List<MemtableHandle> full;
+
+    /** The active memtable, and then the full ones. */
+    final List<MemtableHandle> memtables;
 
     final List<Sstable> tables;
     final ClearFloors floors;
@@ -51,10 +56,14 @@ final class View {
     final AtomicInteger metInVain = new AtomicInteger();
 
     private final AtomicInteger references = new AtomicInteger(1);
+    private final Executor reclaimer;
 
-    View(MemtableHandle active, List<MemtableHandle> full, List<Sstable> tables, ClearFloors floors) {
+    View(MemtableHandle active, List<MemtableHandle> full, List<Sstable> tables, ClearFloors floors,
+            Executor reclaimer) {
+        this.reclaimer = reclaimer;
         this.active = active;
         this.full = List.copyOf(full);
+        memtables = Stream.concat(Stream.of(active), full.stream()).toList();
         List<Sstable> sorted = new ArrayList<>(tables);
         sorted.sort(NEWEST_FIRST);
         this.tables = List.copyOf(sorted);
@@ -73,10 +82,9 @@ final class View {
         }
         for (MemtableHandle handle : full) {
             max = greater(max, handle.memtable.maxHlc());
-            handle.retain();
         }
         olderMaxHlc = max;
-        active.retain();
+        memtables.forEach(MemtableHandle::retain);
         for (Sstable table : sorted) {
             if (!table.tryRetain()) {
                 throw new IllegalStateException(table + " is gone while it is in use");
@@ -84,7 +92,8 @@ final class View {
         }
     }
 
-    private static long greater(long a, long b) {
+    /** Of two hybrid times, which are unsigned. */
+    static long greater(long a, long b) {
         return Long.compareUnsigned(a, b) >= 0 ? a : b;
     }
 
@@ -101,10 +110,7 @@ final class View {
 
     private boolean isInMemtables(Key key) {
         Record ignored = new Record();
-        if (active.memtable.get(key, ignored, ValuePart.NONE)) {
-            return true;
-        }
-        for (MemtableHandle handle : full) {
+        for (MemtableHandle handle : memtables) {
             if (handle.memtable.get(key, ignored, ValuePart.NONE)) {
                 return true;
             }
@@ -127,9 +133,9 @@ final class View {
         };
     }
 
-    private long entriesInMemtables() {
-        long entries = active.memtable.entryCount();
-        for (MemtableHandle handle : full) {
+    long entriesInMemtables() {
+        long entries = 0;
+        for (MemtableHandle handle : memtables) {
             entries += handle.memtable.entryCount();
         }
         return entries;
@@ -137,8 +143,8 @@ final class View {
 
     /** The smallest hybrid time in any memtable but {@code handle}, unsigned; all ones when they are empty. */
     private long minHlcApartFrom(@Nullable MemtableHandle handle) {
-        long min = active == handle ? -1 : active.memtable.minHlc();
-        for (MemtableHandle other : full) {
+        long min = -1;
+        for (MemtableHandle other : memtables) {
             if (other != handle && Long.compareUnsigned(other.memtable.minHlc(), min) < 0) {
                 min = other.memtable.minHlc();
             }
@@ -164,19 +170,17 @@ final class View {
         }
     }
 
-    /** Gives a reference back; true when it was the last, and the caller has {@link #free} called. */
-    boolean release() {
-        return references.decrementAndGet() == 0;
+    /** Gives a reference back. The last one has the reclaimer free the view. */
+    @Override
+    public void close() {
+        if (references.decrementAndGet() == 0) {
+            reclaimer.execute(this::free);
+        }
     }
 
     /** Lets go of memtables and tables. */
-    void free() {
-        active.release();
-        for (MemtableHandle handle : full) {
-            handle.release();
-        }
-        for (Sstable table : tableArray) {
-            table.release();
-        }
+    private void free() {
+        memtables.forEach(MemtableHandle::release);
+        tables.forEach(Sstable::release);
     }
 }

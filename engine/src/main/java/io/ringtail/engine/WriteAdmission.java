@@ -2,14 +2,19 @@ package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLogListener;
 import io.ringtail.engine.commitlog.SyncPolicy;
+import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a store takes writes now, and how fast: backpressure, a full disk, a failed flush or sync. It tells
- * the listener when that changes. Safe for concurrent use. {@link Store} explains the methods that it passes on.
+ * Decides whether a store takes writes now, and how fast. Safe for concurrent use. {@link Store} explains the methods
+ * that it passes on.
+ *
+ * <p>Writes are refused while the log cannot be written (for good, once a sync has failed) and while too many memtables
+ * wait for a flush that fails. A full disk refuses only some {@linkplain WriteKind kinds} of writes. The listener is
+ * told when the refusal of ordinary writes begins and when it ends.
  */
 final class WriteAdmission {
     /** Full memtables beyond what is allowed, while writers are slowed as much as can be, at which they are refused. */
@@ -21,34 +26,24 @@ final class WriteAdmission {
      */
     static final int REPLAYED_UNFLUSHED_MAX = UNFLUSHED_MAX + 2;
 
-    private final StoreOptions options;
+    /** @param takesRemovals whether the flush lacks only room, which removals make */
+    private record FlushRefusal(String reply, boolean takesRemovals) {}
+
+    private final StoreContext context;
     private final StoreListener listener;
-    private final StoreDirectory directory;
     private final Memtables memtables;
     private final StoreLog log;
     private final @Nullable DiskPressure pressure;
 
-    @SuppressWarnings("NullAway.Init") // begin sets it
-    private Writability writability;
+    private volatile @Nullable FlushRefusal flushRefusal;
+    private volatile boolean toldRefusing;
 
-    WriteAdmission(
-            StoreOptions options,
-            StoreListener listener,
-            StoreDirectory directory,
-            Memtables memtables,
-            StoreLog log,
-            @Nullable DiskPressure pressure) {
-        this.options = options;
-        this.listener = listener;
-        this.directory = directory;
-        this.memtables = memtables;
-        this.log = log;
+    WriteAdmission(StoreContext context, @Nullable DiskPressure pressure) {
+        this.context = context;
+        this.listener = context.listener();
+        this.memtables = context.memtables();
+        this.log = context.log();
         this.pressure = pressure;
-    }
-
-    /** Called once, when the log is open. */
-    void begin() {
-        writability = new Writability(log.commitLog(), listener, pressure);
     }
 
     /** Null when the store keeps no reserve. */
@@ -61,18 +56,54 @@ final class WriteAdmission {
     String refusal(WriteKind kind, long bytes) {
         // Clearing takes no memory, and leaves nothing to write out.
         int unflushedMax = kind == WriteKind.URGENT && pressure != null ? REPLAYED_UNFLUSHED_MAX : UNFLUSHED_MAX;
-        if (memtables.view().full.size() > options.fullMemtablesMax() + unflushedMax) {
+        if (memtables.view().full.size() > context.options().fullMemtablesMax() + unflushedMax) {
             return "MISCONF writes are refused until memory has been written out: the disk does not keep up";
         }
-        return writability.refusal(kind, bytes);
+        return refusalByFailure(kind, bytes);
+    }
+
+    /** The reason, in words fit for a client; null when writes are taken. Costs a few volatile reads. */
+    private @Nullable String refusalByFailure(WriteKind kind, long bytes) {
+        String reason = log.commitLog().writable() && flushRefusal == null ? null : describe(kind);
+        return reason == null && pressure != null ? pressure.refusal(kind, bytes) : reason;
+    }
+
+    private @Nullable String describe(WriteKind kind) {
+        IOException failure = log.commitLog().failure();
+        if (failure != null) {
+            return "MISCONF the store is read-only since syncing its commit log failed: " + failure.getMessage();
+        }
+        IOException reason = log.commitLog().unwritableReason();
+        if (reason != null) {
+            return "MISCONF writes are refused until the commit log can be written again: " + reason.getMessage();
+        }
+        FlushRefusal ofFlush = flushRefusal;
+        return ofFlush != null && (kind == WriteKind.ADDS || !ofFlush.takesRemovals) ? ofFlush.reply : null;
+    }
+
+    /** Tells the listener if it is otherwise than it was told last. */
+    private void tellChange() {
+        if (log.isReplaying()) {
+            // The log tells of failures while it is being opened.
+            return;
+        }
+        String reason = refusalByFailure(WriteKind.ADDS, 0);
+        boolean before = toldRefusing;
+        toldRefusing = reason != null;
+        if (reason != null && !before) {
+            listener.refusingWrites(reason);
+        } else if (reason == null && before) {
+            listener.takingWrites();
+        }
     }
 
     long throttleNanos() {
-        if (options.threads() == null) {
+        if (context.options().threads() == null) {
             return 0;
         }
-        long nanos = WriteThrottle.nanosForFlushes(memtables.view(), options.fullMemtablesMax());
-        return log.syncPolicy() == SyncPolicy.EVERYSEC
+        long nanos = WriteThrottle.nanosForFlushes(
+                memtables.view(), context.options().fullMemtablesMax());
+        return log.commitLog().policy() == SyncPolicy.EVERYSEC
                 ? Math.max(nanos, WriteThrottle.nanosForSyncs(log.commitLog().syncLagMillis()))
                 : nanos;
     }
@@ -87,17 +118,25 @@ final class WriteAdmission {
         } catch (IOException e) {
             listener.backgroundFailure("keeping the reserve of the disk", e);
         }
-        writability.tellChange();
+        tellChange();
     }
 
     /** Called when a flush has failed: from a certain backlog on, writes are refused until one succeeds. */
     void flushFailed(IOException cause) {
         listener.backgroundFailure("flush", cause);
-        writability.flushFailed(cause, memtables.tooManyWait(), directory.beginFailure() == null);
+        // No version may be made before the manifest knows of this run, not even for a removal.
+        boolean hasBegun = context.directory().beginFailure() == null;
+        if (memtables.tooManyWait() || !hasBegun) {
+            flushRefusal = new FlushRefusal(
+                    "MISCONF writes are refused until memory can be written out: " + cause.getMessage(),
+                    hasBegun && pressure != null && cause instanceof DiskFullException);
+        }
+        tellChange();
     }
 
     void flushSucceeded() {
-        writability.flushSucceeded();
+        flushRefusal = null;
+        tellChange();
     }
 
     /** Whether a flush may leave out what later memtables have deleted: its installation syncs their log first. */
@@ -107,14 +146,6 @@ final class WriteAdmission {
 
     final class LogEvents implements CommitLogListener {
         private volatile boolean writeFailing;
-
-        private void tellChange() {
-            Writability known = writability;
-            // Null while the log is being opened.
-            if (known != null) {
-                known.tellChange();
-            }
-        }
 
         @Override
         public void synced(long position) {

@@ -15,7 +15,6 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -156,9 +155,7 @@ public final class FrameBuffer implements AutoCloseable {
 
     /** Begins a new row of whole records, unless the last entries are such a row of this key. */
     private void continueWholes(Key key) {
-        if (wholeEnd != end()
-                || key.token() != wholeKey.token()
-                || !Arrays.equals(key.bytes(), 0, key.size(), wholeKey.bytes(), 0, wholeKey.size())) {
+        if (wholeEnd != end() || !key.isSame(wholeKey)) {
             wholeKey.setEncoded(key.bytes(), 0, key.size());
             wholeStart = end();
             wholeCount = 0;

@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a store's writers hold: a lock for each of the {@link Stripes}, and the <i>frame lock</i>, which guards the
@@ -95,6 +97,26 @@ public final class WriteLock {
                     + " would wait for " + Long.toHexString(wanted));
         }
         hold.depth++;
+    }
+
+    /** Does something under the whole lock. Not for the path of commands, because the action is an object. */
+    public void runLocked(Runnable action) {
+        lock();
+        try {
+            action.run();
+        } finally {
+            unlock();
+        }
+    }
+
+    /** The same for an action with a result. */
+    public <T extends @Nullable Object> T callLocked(Supplier<T> action) {
+        lock();
+        try {
+            return action.get();
+        } finally {
+            unlock();
+        }
     }
 
     @SuppressWarnings("LockNotBeforeTry") // the caller unlocks

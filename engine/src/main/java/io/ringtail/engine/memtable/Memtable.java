@@ -47,6 +47,8 @@ import java.util.Arrays;
  * <p>Why in place: a store whose clients overwrite the same keys would otherwise fill, and flush, memtables with
  * nothing but superseded records. What does not fit in place gets a new cell, and the old one is lost until the
  * memtable goes.
+ *
+ * <p>It is one file because the layout of a cell and the readers that take no lock have to be understood together.
  */
 public final class Memtable implements AutoCloseable {
     /** What one entry takes beyond its key and record, at most: what its name takes, record header, alignment. */

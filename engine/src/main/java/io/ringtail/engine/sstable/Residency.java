@@ -1,5 +1,6 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.CLibrary;
 import io.ringtail.engine.io.MemoryAdvice;
 import io.ringtail.engine.io.PageSize;
 import io.ringtail.engine.io.SystemCalls;
@@ -7,7 +8,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,11 @@ final class Residency {
     static final int MAX_BYTES = 1 << 20;
 
     private static final int MAX_PAGES = MAX_BYTES / PageSize.SMALLEST_BYTES + 2;
-    private static final @Nullable MethodHandle MINCORE = SystemCalls.isForbidden("mincore") ? null : lookUp();
+    private static final @Nullable MethodHandle MINCORE = SystemCalls.isForbidden("mincore") ? null : CLibrary.find(
+            "mincore",
+            FunctionDescriptor.of(
+                    ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.ADDRESS),
+            Linker.Option.critical(false));
     private static final long PAGE_MASK = PageSize.BYTES - 1;
     private static final ThreadLocal<MemorySegment> VECTOR =
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(MAX_PAGES));
@@ -185,21 +189,6 @@ final class Residency {
             if (isMappedResident(address + from, length)) {
                 boolean ignored = MemoryAdvice.mapNow(address + from, length);
             }
-        }
-    }
-
-    @SuppressWarnings("restricted") // the process is started with native access enabled
-    private static @Nullable MethodHandle lookUp() {
-        try {
-            Linker linker = Linker.nativeLinker();
-            SymbolLookup symbols = linker.defaultLookup();
-            FunctionDescriptor descriptor = FunctionDescriptor.of(
-                    ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.ADDRESS);
-            return symbols.find("mincore")
-                    .map(address -> linker.downcallHandle(address, descriptor, Linker.Option.critical(false)))
-                    .orElse(null);
-        } catch (UnsupportedOperationException | IllegalCallerException e) {
-            return null;
         }
     }
 

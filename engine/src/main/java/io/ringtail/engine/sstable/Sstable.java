@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A miss reads at most one cache line of the filter. A hit reads a few lines of the index and one block, found in
  * the {@link BlockCache} or decompressed; of keys looked up in their order, a {@link BlockRun} does that once.
+ *
+ * <p>It is one file because opening, lookups and the count of references all guard one mapping of the file.
  */
 public final class Sstable {
     private static final int CHECK_CHUNK_BYTES = 64 << 10;
@@ -43,7 +46,7 @@ public final class Sstable {
     private final SstableContext context;
     private final Path path;
     private final long fileId;
-    private final Region region;
+    final Region region;
     private final SstableProperties properties;
     final SparseIndex index;
     final BloomFilter filter;
@@ -355,7 +358,7 @@ public final class Sstable {
         Scratch scratch = scratch();
         BlockRun run = scratch.run;
         if (run.goesOnIn(region, offset)) {
-            return copyOut(run.raw(), run.size(), key, into, part);
+            return read(run.raw(), run.size(), key, into, part);
         }
         BlockReader reader = scratch.reader.of(region, path);
         boolean isLarge = end - offset >= LargeBlock.MIN_BYTES;
@@ -382,13 +385,13 @@ public final class Sstable {
             byte[] raw = part.isEnough() ? new byte[size] : into.ownArray(size);
             reader.copyTo(raw);
             ring.put(id, raw, size, mayBlock);
-            return part.isEnough() ? copyOut(raw, size, key, into, part) : wrap(raw, size, key, into);
+            return read(raw, size, key, into, part.isEnough() ? part : null);
         }
         run.begin(region, id, reader, ring);
         if (ring.wasMissed(id)) {
             ring.put(id, run.raw(), size, mayBlock);
         }
-        return copyOut(run.raw(), size, key, into, part);
+        return read(run.raw(), size, key, into, part);
     }
 
     /** Has the block of a key read from the disk, unless it is cached. Does not wait. */
@@ -435,20 +438,12 @@ public final class Sstable {
         return true;
     }
 
-    /** Copies the record of a key out of a raw block. */
-    private static Lookup copyOut(byte[] raw, int size, Key key, Record into, ValuePart part) {
-        int entry = Block.find(raw, size, key);
-        if (entry < 0) {
-            return Lookup.MISSING;
-        }
-        int count = Block.count(raw);
-        int record = Block.recordOffset(raw, Block.entryOffset(raw, size, count, entry));
-        Block.copyRecord(raw, record, Block.entryOffset(raw, size, count, entry + 1) - record, into, part);
-        return Lookup.FOUND;
-    }
-
-    /** Finds the record of a key in a raw block that is in the record's own array. */
-    private static Lookup wrap(byte[] raw, int size, Key key, Record into) {
+    /**
+     * Reads the record of a key from a raw block.
+     *
+     * @param part what has to be copied; null if the block is in the record's own array, where the record may stay
+     */
+    private static Lookup read(byte[] raw, int size, Key key, Record into, @Nullable ValuePart part) {
         int entry = Block.find(raw, size, key);
         if (entry < 0) {
             return Lookup.MISSING;
@@ -456,10 +451,10 @@ public final class Sstable {
         int count = Block.count(raw);
         int record = Block.recordOffset(raw, Block.entryOffset(raw, size, count, entry));
         int recordSize = Block.entryOffset(raw, size, count, entry + 1) - record;
-        if (raw[record] == Record.KIND_ELEMENTS) {
-            Block.copyRecord(raw, record, recordSize, into, ValuePart.ALL);
-        } else {
+        if (part == null && raw[record] != Record.KIND_ELEMENTS) {
             into.wrap(raw, record, recordSize);
+        } else {
+            Block.copyRecord(raw, record, recordSize, into, part == null ? ValuePart.ALL : part);
         }
         return Lookup.FOUND;
     }
@@ -476,7 +471,7 @@ public final class Sstable {
         if (summary != null) {
             ring.put(~id, summary, summary.length, mayBlock);
         }
-        return wrap(raw, size, key, into);
+        return read(raw, size, key, into, null);
     }
 
     /** {@link #get} from a block that is stored raw, in {@code [offset, end)}, and has been verified. */
@@ -545,18 +540,18 @@ public final class Sstable {
 
     /** The same with at least a part of each value. */
     public RecordCursor cursor(long fromToken, long throughToken, ValuePart part) {
-        if (!tryRetain()) {
-            throw new IllegalStateException(path + " is closed");
-        }
-        return new SstableCursor(this, region, index, fromToken, throughToken, part, () -> index.firstBlockFrom(fromToken));
+        return new SstableCursor(this, fromToken, throughToken, part, () -> index.firstBlockFrom(fromToken), null);
     }
 
-    /** The same from a key on, which may be met, and a few before it of the same token. */
-    public RecordCursor cursorNear(Key from, long throughToken, ValuePart part) {
-        if (!tryRetain()) {
-            throw new IllegalStateException(path + " is closed");
-        }
-        return new SstableCursor(this, region, index, from.token(), throughToken, part, () -> index.firstBlockBehind(from));
+    /** The same from behind a key on, which is not to be changed before the cursor is closed. */
+    public RecordCursor cursorBehind(Key behind, long throughToken, ValuePart part) {
+        IntSupplier firstBlock = () -> index.firstBlockBehind(behind);
+        return new SstableCursor(this, behind.token(), throughToken, part, firstBlock, behind);
+    }
+
+    /** All pairs from the first of a block on. */
+    public RecordCursor cursorFrom(int block) {
+        return new SstableCursor(this, 0, -1, ValuePart.ALL, () -> block, null);
     }
 
     /** Whether a block has but one entry, which is large. Told by the index alone. */
@@ -568,14 +563,6 @@ public final class Sstable {
         } catch (InternalError e) {
             throw new UncheckedIOException(damaged(MappedFaults.unreadable(path, properties.indexOffset(), e)));
         }
-    }
-
-    /** All pairs from the first of a block on. */
-    public RecordCursor cursorFrom(int block) {
-        if (!tryRetain()) {
-            throw new IllegalStateException(path + " is closed");
-        }
-        return new SstableCursor(this, region, index, 0, -1, ValuePart.ALL, () -> block);
     }
 
     /**
@@ -627,15 +614,7 @@ public final class Sstable {
 
     /** Takes a reference; false when the last one is gone already. */
     public boolean tryRetain() {
-        while (true) {
-            int count = references.get();
-            if (count == 0) {
-                return false;
-            }
-            if (references.compareAndSet(count, count + 1)) {
-                return true;
-            }
-        }
+        return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
     /** Gives a reference back; the last one has the file unmapped. */

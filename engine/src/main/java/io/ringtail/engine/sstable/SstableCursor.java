@@ -2,7 +2,6 @@ package io.ringtail.engine.sstable;
 
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.MappedFaults;
-import io.ringtail.engine.io.Region;
 import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -11,6 +10,7 @@ import io.ringtail.engine.record.ValuePart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks a table block by block, past the cache; when no values are wanted, past those of large blocks as well, once
@@ -38,6 +38,7 @@ final class SstableCursor implements RecordCursor {
     private int entry;
     private int entryOffset;
     private long fromToken;
+    private @Nullable Key behind;
     private boolean closed;
     /** Where in the block the record lies, and whether the block has been let go of. */
     private int recordOffset;
@@ -55,18 +56,18 @@ final class SstableCursor implements RecordCursor {
     /**
      * @param firstBlock before which nothing of it is wanted; found by the first {@link #next}, which throws if the
      * disk fails there
+     * @param behind keys up to this one are passed over; null for none
      */
     SstableCursor(
-            Sstable table,
-            Region region,
-            SparseIndex index,
-            long fromToken,
-            long throughToken,
-            ValuePart part,
-            IntSupplier firstBlock) {
+            Sstable table, long fromToken, long throughToken, ValuePart part, IntSupplier firstBlock,
+            @Nullable Key behind) {
+        if (!table.tryRetain()) {
+            throw new IllegalStateException(table.path() + " is closed");
+        }
         this.table = table;
-        this.index = index;
-        this.reader = new BlockReader(region, table.path());
+        this.index = table.index;
+        this.reader = new BlockReader(table.region, table.path());
+        this.behind = behind;
         this.fromToken = fromToken;
         this.throughToken = throughToken;
         this.part = part;
@@ -75,6 +76,16 @@ final class SstableCursor implements RecordCursor {
 
     @Override
     public boolean next() {
+        while (nextEntry()) {
+            if (behind == null || Key.compare(key.bytes(), 0, key.size(), behind.bytes(), 0, behind.size()) > 0) {
+                behind = null;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean nextEntry() {
         if (closed) {
             throw new IllegalStateException("cursor over " + table.path() + " is closed");
         }

@@ -166,11 +166,6 @@ public final class SstableWriter implements Closeable {
         }
     }
 
-    /** Entries added so far. */
-    public int entries() {
-        return entries;
-    }
-
     /** About how many bytes the file would have if finished now; rather more: the block being filled counts raw. */
     public long bytes() {
         return position
