@@ -54,6 +54,8 @@ final class Compactor {
     /** A memtable with the deletion of a large collection is written out so many times sooner. */
     private static final int SOONER_TIMES = 10;
 
+    final WorkCounts counts = new WorkCounts();
+
     private final StoreContext context;
     private final Memtables memtables;
     private final WriteAdmission admission;
@@ -82,11 +84,6 @@ final class Compactor {
 
     private long agingSinceNanos;
     private boolean isAwaited;
-
-    private volatile boolean running;
-    private volatile long compactions;
-    private volatile long bytesRead;
-    private volatile long bytesWritten;
 
     Compactor(StoreContext context, TableWork shared, CompactionOptions compactionOptions, CompactionPacer pacer) {
         this.context = context;
@@ -337,7 +334,7 @@ final class Compactor {
         }
         long startNanos = nanos.getAsLong();
         CompactionResult result;
-        running = true;
+        counts.isRunning = true;
         try {
             Optional<CompactionResult> ended = tableWriter.run(task, inputs, outside, horizon, discarded);
             if (ended.isEmpty()) {
@@ -351,12 +348,10 @@ final class Compactor {
                 installer.installCompaction(inputs, tables);
             });
         } finally {
-            running = false;
+            counts.isRunning = false;
         }
         voidMembers.done(result);
-        compactions = compactions + 1;
-        bytesRead = bytesRead + result.bytesRead();
-        bytesWritten = bytesWritten + result.bytesWritten();
+        counts.ended(result.bytesRead(), result.bytesWritten());
         context.listener().compacted(
                 inputs.size(),
                 result.outputs().size(),
@@ -368,21 +363,5 @@ final class Compactor {
 
     void stop() {
         thread.stop(pacer::cancel);
-    }
-
-    long compactions() {
-        return compactions;
-    }
-
-    long bytesRead() {
-        return bytesRead;
-    }
-
-    long bytesWritten() {
-        return bytesWritten;
-    }
-
-    boolean isRunning() {
-        return running;
     }
 }

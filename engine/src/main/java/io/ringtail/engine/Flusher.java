@@ -44,6 +44,8 @@ final class Flusher {
     /** A rewrite of the log pays only if it leaves at most this part of it. */
     private static final int REWRITTEN_SHARE = 3;
 
+    final WorkCounts counts = new WorkCounts();
+
     private final StoreContext context;
     private final Memtables memtables;
     private final WriteAdmission admission;
@@ -65,10 +67,6 @@ final class Flusher {
     private @Nullable MemtableHandle seen;
 
     private long logBytesBefore;
-
-    private volatile boolean running;
-    private volatile long flushes;
-    private volatile long bytesWritten;
 
     Flusher(StoreContext context, TableWork shared, Residents residents) {
         this.context = context;
@@ -271,7 +269,7 @@ final class Flusher {
 
     /** Writes the oldest full memtable out; false when there is none. */
     boolean flushOldest() throws IOException {
-        running = true;
+        counts.isRunning = true;
         try (View view = memtables.retainView()) {
             if (view.full.isEmpty()) {
                 return false;
@@ -279,7 +277,7 @@ final class Flusher {
             flush(view.full.get(view.full.size() - 1), view);
             return true;
         } finally {
-            running = false;
+            counts.isRunning = false;
         }
     }
 
@@ -316,8 +314,7 @@ final class Flusher {
         long bytes = outputs.stream()
                 .mapToLong(output -> output.properties().storedBytes())
                 .sum();
-        bytesWritten = bytesWritten + bytes;
-        flushes = flushes + 1;
+        counts.ended(0, bytes);
         context.listener()
                 .flushed(
                         flushed.memtable.entryCount(),
@@ -332,17 +329,5 @@ final class Flusher {
                 notifyAll();
             }
         });
-    }
-
-    long flushes() {
-        return flushes;
-    }
-
-    long bytesWritten() {
-        return bytesWritten;
-    }
-
-    boolean isRunning() {
-        return running;
     }
 }

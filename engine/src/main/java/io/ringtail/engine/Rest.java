@@ -51,7 +51,6 @@ final class Rest {
     private long reclaimedBytes;
 
     Rest(StoreContext context, Supplier<StoreStatistics> statistics) {
-        this.context = context;
         this.memtables = context.memtables();
         this.log = context.log();
         this.statistics = statistics;

@@ -6,8 +6,8 @@ import io.ringtail.engine.lock.WriteLock;
 import java.util.Map;
 
 /**
- * The commit log of a store, with its writers and its notes. The store's other parts exist before the log,
- * because the replay needs them. Until {@link #opened} they may only ask {@link #isReplaying} and {@link #lastRestart}.
+ * The commit log of a store, with its writers and its notes. The store's other parts exist before the log, because the
+ * replay needs them. Until {@link #opened} they may only ask {@link #isReplaying} and {@link #lastRestart}.
  *
  * <p>Safe for concurrent use, unless a method names a lock. {@link Store} explains the methods that it passes on.
  */

@@ -7,6 +7,7 @@ import io.ringtail.engine.io.LocalFileSystem;
 import io.ringtail.engine.sstable.Compression;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,73 +105,47 @@ public record StoreOptions(
      */
     public StoreOptions withMemoryLimit(long bytes) {
         long memtable = Math.clamp(bytes / 8, 1 << 20, MEMTABLE_BYTES_MAX);
-        return new StoreOptions(
-                fileSystem,
-                directory,
-                syncPolicy,
-                memtable,
-                fullMemtablesMax,
-                Math.max(bytes / 8, bytes / 2 - 3 * memtable),
-                compression,
-                tableBytes,
-                Math.clamp(memtable / 2, 1 << 20, 32 << 20),
-                compactionScaling,
-                threads,
-                sources,
-                tombstoneRule,
-                memtableAgeMillis,
-                cores,
-                bytes / 4);
+        return with(draft -> {
+            draft.memtableBytes = memtable;
+            draft.blockCacheBytes = Math.max(bytes / 8, bytes / 2 - 3 * memtable);
+            draft.logSegmentBytes = Math.clamp(memtable / 2, 1 << 20, 32 << 20);
+            draft.residentBytes = bytes / 4;
+        });
     }
 
     public StoreOptions withFileSystem(FileSystem other) {
-        return new StoreOptions(
-                other, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.fileSystem = other);
     }
 
     public StoreOptions withSyncPolicy(SyncPolicy other) {
-        return new StoreOptions(
-                fileSystem, directory, other, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.syncPolicy = other);
     }
 
     public StoreOptions withCompression(Compression other) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, other, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.compression = other);
     }
 
     /** Resident collections get twice as much as the block cache. */
     public StoreOptions withSizes(long newMemtableBytes, long newBlockCacheBytes, long newTableBytes, long newSegmentBytes) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, newMemtableBytes, fullMemtablesMax, newBlockCacheBytes, compression,
-                newTableBytes, newSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
-                cores, 2 * newBlockCacheBytes);
+        return with(draft -> {
+            draft.memtableBytes = newMemtableBytes;
+            draft.blockCacheBytes = newBlockCacheBytes;
+            draft.tableBytes = newTableBytes;
+            draft.logSegmentBytes = newSegmentBytes;
+            draft.residentBytes = 2 * newBlockCacheBytes;
+        });
     }
 
     StoreOptions withResidentBytes(long other) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
-                cores, other);
+        return with(draft -> draft.residentBytes = other);
     }
 
     public StoreOptions withCompactionScaling(int other) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, other, threads, sources, tombstoneRule, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.compactionScaling = other);
     }
 
     public StoreOptions withThreads(ThreadFactory other) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, other, sources, tombstoneRule, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.threads = other);
     }
 
     /**
@@ -178,44 +153,59 @@ public record StoreOptions(
      * thread.
      */
     public StoreOptions withoutThreads() {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, null, sources, tombstoneRule, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.threads = null);
     }
 
     public StoreOptions withSources(StoreSources other) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, threads, other, tombstoneRule, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.sources = other);
     }
 
     public StoreOptions withTombstoneRule(TombstoneRule other) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, threads, sources, other, memtableAgeMillis, cores,
-                residentBytes);
+        return with(draft -> draft.tombstoneRule = other);
     }
 
     public StoreOptions withDirectory(Path other) {
-        return new StoreOptions(
-                fileSystem, other, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
-                cores, residentBytes);
+        return with(draft -> draft.directory = other);
     }
 
     public StoreOptions withMemtableAge(long millis) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, millis, cores,
-                residentBytes);
+        return with(draft -> draft.memtableAgeMillis = millis);
     }
 
     public StoreOptions withCores(int other) {
-        return new StoreOptions(
-                fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
-                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
-                other, residentBytes);
+        return with(draft -> draft.cores = other);
+    }
+
+    private StoreOptions with(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return draft.toOptions();
+    }
+
+    /** A copy of these options that can be changed. */
+    private final class Draft {
+        FileSystem fileSystem = fileSystem();
+        Path directory = directory();
+        SyncPolicy syncPolicy = syncPolicy();
+        long memtableBytes = memtableBytes();
+        int fullMemtablesMax = fullMemtablesMax();
+        long blockCacheBytes = blockCacheBytes();
+        Compression compression = compression();
+        long tableBytes = tableBytes();
+        long logSegmentBytes = logSegmentBytes();
+        int compactionScaling = compactionScaling();
+        @Nullable ThreadFactory threads = threads();
+        StoreSources sources = sources();
+        TombstoneRule tombstoneRule = tombstoneRule();
+        long memtableAgeMillis = memtableAgeMillis();
+        int cores = cores();
+        long residentBytes = residentBytes();
+
+        StoreOptions toOptions() {
+            return new StoreOptions(
+                    fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                    tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
+                    cores, residentBytes);
+        }
     }
 }

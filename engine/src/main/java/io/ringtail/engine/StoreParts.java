@@ -164,7 +164,7 @@ final class StoreParts {
             memtables.free();
             throw e;
         }
-        if (flusher.flushes() > 0
+        if (flusher.counts.endedCount > 0
                 || !memtables.view().full.isEmpty()
                 || memtables.replayedMemtableBytes() != options.memtableBytes()) {
             memtables.rotateReplayed();
@@ -236,13 +236,13 @@ final class StoreParts {
                     log.commitLog().syncLagMillis(),
                     logged.replayedEntries(),
                     recoveryNanos,
-                    flusher.flushes(),
-                    flusher.bytesWritten(),
-                    compactor.compactions(),
-                    compactor.bytesRead(),
-                    compactor.bytesWritten(),
-                    flusher.isRunning(),
-                    compactor.isRunning());
+                    flusher.counts.endedCount,
+                    flusher.counts.bytesWritten,
+                    compactor.counts.endedCount,
+                    compactor.counts.bytesRead,
+                    compactor.counts.bytesWritten,
+                    flusher.counts.isRunning,
+                    compactor.counts.isRunning);
         }
     }
 

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Prints what a log holds, one line a frame and on request one a entry. Changes nothing;
- * damage is printed where it is, and what is whole after it too. Called by the command line. Confined to one thread.
+ * Prints what a log holds, one line a frame and on request one a entry. Changes nothing; damage is printed where it
+ * is, and what is whole after it too. Called by the command line. Confined to one thread.
  */
 public final class CommitLogDump {
     private static final int SHOWN_KEY_BYTES = 64;

@@ -11,9 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Turns each {@link HeaderEntry}, each {@link Abridgement} and each quote of a replay into what was logged. It takes the
- * bases from the log alone, so it does not matter what tables hold, what a flush has purged, or where the memtables of
- * the replay end.
+ * Turns each {@link HeaderEntry}, each {@link Abridgement} and each quote of a replay into what was logged. It takes
+ * the bases from the log alone, so it does not matter what tables hold, what a flush has purged, or where the memtables
+ * of the replay end.
  *
  * <p>Confined to the thread that made it. {@link #close} frees its memory.
  */
@@ -37,6 +37,7 @@ final class Differences implements CommitLogReplay, AutoCloseable {
 
     private final Key quotedKey = new Key();
     private final Record quoted = new Record();
+
     /** Until the restart entry with this position, records are left out. */
     private long awaitedRestart = LogFormat.NO_POSITION;
 

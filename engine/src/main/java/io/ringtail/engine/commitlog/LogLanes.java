@@ -30,7 +30,7 @@ final class LogLanes {
         return all.isEmpty();
     }
 
-    /** Empties all lanes into a frame.  */
+    /** Empties all lanes into a frame. */
     void mergeInto(FrameBuffer frame) {
         takeAll(frame);
         while (!taken.isEmpty()) {

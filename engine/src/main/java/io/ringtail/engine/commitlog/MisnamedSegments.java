@@ -97,14 +97,12 @@ final class MisnamedSegments {
             return;
         }
         long frames = 0;
-        while (reader.skipDamage()) {
-            do {
-                if (reader.synced() > LogPosition.toLong(reader.segmentId(), hole)) {
-                    throw new CorruptionException(
-                            reader.path(), hole, "frame damaged or cut, and later frames say that it was durable");
-                }
-                frames++;
-            } while (reader.next());
+        while (reader.next() || reader.skipDamage()) {
+            if (reader.synced() > LogPosition.toLong(reader.segmentId(), hole)) {
+                throw new CorruptionException(
+                        reader.path(), hole, "frame damaged or cut, and later frames say that it was durable");
+            }
+            frames++;
         }
         log.listener().tornTailCut(reader.path(), hole, reader.limit() - hole, frames);
     }

@@ -201,12 +201,10 @@ final class Recovery {
         }
         long position = LogPosition.toLong(reader.segmentId(), offset);
         boolean framesFollow = false;
-        while (reader.skipDamage()) {
+        while (reader.next() || reader.skipDamage()) {
             framesFollow = true;
-            do {
-                maxSynced = Math.max(maxSynced, reader.synced());
-                cutFrames++;
-            } while (reader.next());
+            maxSynced = Math.max(maxSynced, reader.synced());
+            cutFrames++;
         }
         found.cutBytes += reader.limit() - offset;
         if (holePosition >= 0) {

@@ -326,7 +326,6 @@ final class SegmentReader implements Closeable {
                     wrap(at, recordSize, entry - start);
                     at += recordSize;
                     target.record(key, record);
-                    count++;
                 }
                 case LogFormat.ENTRY_PATCH -> {
                     at = PatchEntry.decode(window, readKey(at, end, entry - start), end, patch);
@@ -334,7 +333,6 @@ final class SegmentReader implements Closeable {
                         throw malformed(entry - start, "change of a value cut");
                     }
                     target.patch(key, patch);
-                    count++;
                 }
                 case LogFormat.ENTRY_DELTA -> {
                     at = readKey(at, end, entry - start);
@@ -345,7 +343,6 @@ final class SegmentReader implements Closeable {
                     }
                     target.delta(key, ByteBuffer.wrap(window, at, size));
                     at += size;
-                    count++;
                 }
                 case LogFormat.ENTRY_CLEAR -> {
                     if (end - entry < LogFormat.CLEAR_SIZE) {
@@ -353,7 +350,6 @@ final class SegmentReader implements Closeable {
                     }
                     target.clear(window[at] & 0xFF, (long) LONG.get(window, at + 1));
                     at = entry + LogFormat.CLEAR_SIZE;
-                    count++;
                 }
                 case LogFormat.ENTRY_NOTE, LogFormat.ENTRY_ABRIDGED_NOTE -> {
                     int from = entry + LogFormat.NOTE_HEADER_SIZE;
@@ -368,7 +364,6 @@ final class SegmentReader implements Closeable {
                         throw malformed(entry - start, "abridged note that is none");
                     }
                     at = from + size;
-                    count++;
                 }
                 case LogFormat.ENTRY_QUOTE -> {
                     if (end - entry < LogFormat.QUOTE_SIZE
@@ -376,14 +371,12 @@ final class SegmentReader implements Closeable {
                         throw malformed(entry - start, "quote of no record");
                     }
                     at = entry + LogFormat.QUOTE_SIZE;
-                    count++;
                 }
                 case LogFormat.ENTRY_HEADER -> {
                     at = headerEntry.decode(window, readKey(at, end, entry - start), end);
                     if (at < 0 || !target.header(key, headerEntry)) {
                         throw malformed(entry - start, "header that is cut or is no record");
                     }
-                    count++;
                 }
                 case LogFormat.ENTRY_RESTART -> {
                     if (end - entry < LogFormat.RESTART_SIZE) {
@@ -399,6 +392,9 @@ final class SegmentReader implements Closeable {
                     at = entry + LINK_SIZE;
                 }
                 default -> throw malformed(entry - start, "entry type " + type);
+            }
+            if (type != LogFormat.ENTRY_RESTART && type != LogFormat.ENTRY_LINK) {
+                count++;
             }
         }
         return count;

@@ -269,7 +269,7 @@ public final class CompactionPicker {
      * The tables at the key where most of them overlap; the first such key. By tokens, the tables of one large
      * collection would overlap however often they are merged.
      */
-    private static List<TableInfo> mostOverlapping(List<TableInfo> tables) {
+    static List<TableInfo> mostOverlapping(List<TableInfo> tables) {
         List<TableInfo> byStart = new ArrayList<>(tables);
         byStart.sort((a, b) -> TableInfo.compare(a.minKey(), b.minKey()));
         // Overlap grows only where a table begins, so the fullest point is one of those. Open tables are few: a level
@@ -286,29 +286,7 @@ public final class CompactionPicker {
         return fullest;
     }
 
-    /**
-     * How many tables a reader of the least lucky key must ask: by it the store sees whether compaction falls behind.
-     */
-    public static int mostOverlap(List<TableInfo> tables) {
-        return mostOverlapping(tables).size();
-    }
-
-    /** The tables by level, from 0 to the densest. */
-    public static List<LevelStats> levels(List<TableInfo> tables, CompactionOptions options) {
-        List<LevelStats> stats = new ArrayList<>();
-        List<List<TableInfo>> levels = byLevel(tables, options);
-        for (int level = 0; level < levels.size(); level++) {
-            List<TableInfo> members = levels.get(level);
-            long bytes = 0;
-            for (TableInfo member : members) {
-                bytes += member.bytes();
-            }
-            stats.add(new LevelStats(level, members.size(), bytes, mostOverlap(members)));
-        }
-        return stats;
-    }
-
-    private static List<List<TableInfo>> byLevel(List<TableInfo> tables, CompactionOptions options) {
+    static List<List<TableInfo>> byLevel(List<TableInfo> tables, CompactionOptions options) {
         List<List<TableInfo>> levels = new ArrayList<>();
         for (TableInfo table : tables) {
             int level = level(table, options);

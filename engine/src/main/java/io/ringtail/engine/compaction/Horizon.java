@@ -28,11 +28,6 @@ public record Horizon(long nowMillis, long memtableMinHlc, Predicate<Key> inMemt
         }
     }
 
-    /** One that does not know how much memtables hold. */
-    public Horizon(long nowMillis, long memtableMinHlc, Predicate<Key> inMemtables, long[] clearFloors, TombstoneRule rule) {
-        this(nowMillis, memtableMinHlc, inMemtables, clearFloors, rule, Long.MAX_VALUE);
-    }
-
     /** The last hybrid logical time within a millisecond. */
     static long lastHlcOf(long millis) {
         return millis >= 1L << 48 ? -1 : Math.max(0, millis) << HLC_COUNTER_BITS | (1 << HLC_COUNTER_BITS) - 1;

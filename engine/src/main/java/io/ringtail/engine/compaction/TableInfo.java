@@ -35,6 +35,10 @@ public record TableInfo(
     private static final double SMALLEST_SHARE = 0x1p-30;
 
     public static TableInfo of(Sstable table) {
+        return of(table, 0);
+    }
+
+    static TableInfo of(Sstable table, long voidMembers) {
         SstableProperties properties = table.properties();
         return new TableInfo(
                 table.fileId(),
@@ -50,13 +54,7 @@ public record TableInfo(
                 properties.minHlc(),
                 properties.maxHlc(),
                 properties.databases(),
-                0);
-    }
-
-    TableInfo withVoidMembers(long count) {
-        return new TableInfo(
-                fileId, bytes, minKey, maxKey, entries, tombstones, expiring, expiryUpdates, minExpireAtMillis,
-                maxExpireAtMillis, minHlc, maxHlc, databases, count);
+                voidMembers);
     }
 
     public long minToken() {
@@ -80,10 +78,6 @@ public record TableInfo(
     boolean overlaps(TableInfo other) {
         return Long.compareUnsigned(minToken(), other.maxToken()) <= 0
                 && Long.compareUnsigned(other.minToken(), maxToken()) <= 0;
-    }
-
-    boolean holdsToken(long token) {
-        return Long.compareUnsigned(minToken(), token) <= 0 && Long.compareUnsigned(token, maxToken()) <= 0;
     }
 
     /** Bytes this table would have if the whole ring were as densely filled as its own part of it. */

@@ -6,27 +6,7 @@ package io.ringtail.engine.compaction;
  */
 public interface TombstoneRule {
     /** A node with no other replicas: nobody else holds anything. */
-    TombstoneRule ALONE = new TombstoneRule() {
-        @Override
-        public boolean droppable(long token, long hlc) {
-            return true;
-        }
-
-        @Override
-        public boolean droppable(long firstToken, long lastToken, long hlc) {
-            return true;
-        }
-
-        @Override
-        public boolean expiryIsFinal(long token, long expireAtMillis) {
-            return true;
-        }
-
-        @Override
-        public long expiriesFinalMillis(long firstToken, long lastToken) {
-            return Long.MAX_VALUE;
-        }
-    };
+    TombstoneRule ALONE = new FixedRule(true);
 
     /**
      * A node whose replicas may have missed anything and are not repaired: all that can hide something is kept, for as
@@ -36,27 +16,7 @@ public interface TombstoneRule {
      * come here; a tombstone of the value's own version would hide, and then overwrite, the value that it rightly keeps
      * alive.
      */
-    TombstoneRule KEEP = new TombstoneRule() {
-        @Override
-        public boolean droppable(long token, long hlc) {
-            return false;
-        }
-
-        @Override
-        public boolean droppable(long firstToken, long lastToken, long hlc) {
-            return false;
-        }
-
-        @Override
-        public boolean expiryIsFinal(long token, long expireAtMillis) {
-            return false;
-        }
-
-        @Override
-        public long expiriesFinalMillis(long firstToken, long lastToken) {
-            return Long.MIN_VALUE;
-        }
-    };
+    TombstoneRule KEEP = new FixedRule(false);
 
     /**
      * Whether no replica can still bring a record for {@code token} that is not later than {@code hlc}: older than the

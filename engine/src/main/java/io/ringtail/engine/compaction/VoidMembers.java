@@ -65,10 +65,9 @@ public final class VoidMembers {
     /** What the picker is to know of a table. */
     public TableInfo info(Sstable table) {
         Sample sample = samples.get(table.fileId());
-        TableInfo info = TableInfo.of(table);
         return sample == null || sample.voided == 0
-                ? info
-                : info.withVoidMembers(info.entries() * sample.voided / sample.entries);
+                ? TableInfo.of(table)
+                : TableInfo.of(table, table.properties().entries() * sample.voided / sample.entries);
     }
 
     /**

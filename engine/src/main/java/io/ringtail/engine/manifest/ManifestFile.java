@@ -63,10 +63,7 @@ final class ManifestFile {
             throw new CorruptionException(
                     path, 0, "manifest " + header.fileId() + " and " + footer.fileId() + ", expected " + number);
         }
-        int computed = Checksums.of(bytes, 0, end);
-        if (computed != footer.contentChecksum()) {
-            throw new CorruptionException(path, end, Checksums.mismatch("content", footer.contentChecksum(), computed));
-        }
+        Checksums.require("content", footer.contentChecksum(), Checksums.of(bytes, 0, end), path, end);
         ByteBuffer in = ByteBuffer.wrap(bytes, FileHeader.SIZE, end - FileHeader.SIZE);
         try {
             ManifestState state = read(in, header.storeId());

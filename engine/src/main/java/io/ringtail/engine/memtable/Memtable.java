@@ -666,11 +666,6 @@ public final class Memtable implements AutoCloseable {
     }
 
     /** The same from behind a key on, wherever among those of its token that is. */
-    public RecordCursor cursorBehind(Key behind, long throughToken) {
-        return cursorBehind(behind, throughToken, ValuePart.ALL);
-    }
-
-    /** The same with at least a part of each value. */
     public RecordCursor cursorBehind(Key behind, long throughToken, ValuePart part) {
         MemtableCursor cursor = new MemtableCursor(this, index, behind.token(), throughToken, part);
         long nest = behind.hasSubkey() ? lookupInTable(behind) : 0;

@@ -228,11 +228,7 @@ public final class MemtableWriter {
         patch.headerInto(existing);
         cells.writePatch(room.cell, existing, patch, room.filledSize, after);
         noteHlc(existing);
-        if (node == 0) {
-            link(makeNode(key), room.cell);
-        } else {
-            region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(room.cell));
-        }
+        publish(key, node, room);
         return true;
     }
 
@@ -252,12 +248,17 @@ public final class MemtableWriter {
         }
         int ignored = cells.writeLargeHeader(room.cell, header, room.valueSize);
         noteHlc(header);
+        publish(key, node, room);
+        return true;
+    }
+
+    /** @param node of the key, which was just looked for; 0 if it has none */
+    private void publish(Key key, long node, Room room) {
         if (node == 0) {
             link(makeNode(key), room.cell);
         } else {
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(room.cell));
         }
-        return true;
     }
 
     /**

@@ -23,17 +23,16 @@ final class BlockBuilder {
 
     /** Bytes of the block as it stands. */
     int rawSize() {
-        return blockSize(count, entriesSize);
+        return (int) blockSize(count, entriesSize);
     }
 
     /** Bytes of the block if an entry of {@code entrySize} were added. */
     long rawSizeWith(long entrySize) {
-        long narrow = 4 + (count + 1L) * 10 + entriesSize + entrySize;
-        return narrow < Block.WIDE_FROM ? narrow : narrow + (count + 1L) * 2;
+        return blockSize(count + 1L, entriesSize + entrySize);
     }
 
-    private static int blockSize(int count, int entriesSize) {
-        int narrow = 4 + count * 10 + entriesSize;
+    private static long blockSize(long count, long entriesSize) {
+        long narrow = 4 + count * 10 + entriesSize;
         return narrow < Block.WIDE_FROM ? narrow : narrow + count * 2;
     }
 

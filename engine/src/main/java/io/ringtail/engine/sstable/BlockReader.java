@@ -173,8 +173,8 @@ final class BlockReader {
     private void requireChecksum(int expected) throws CorruptionException {
         int computed = (int) crc.getValue();
         if (computed != expected) {
-            String what = "block of " + size + " bytes";
-            throw new CorruptionException(path, offset, Checksums.mismatch(what, expected, computed));
+            // The words are put together only for a block that is damaged.
+            Checksums.require("block of " + size + " bytes", expected, computed, path, offset);
         }
     }
 }

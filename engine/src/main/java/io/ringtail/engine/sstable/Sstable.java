@@ -169,9 +169,7 @@ public final class Sstable {
             region.read(at, chunk, 0, part);
             crc.update(chunk, 0, part);
         }
-        if ((int) crc.getValue() != expected) {
-            throw new CorruptionException(path, offset, Checksums.mismatch(what, expected, (int) crc.getValue()));
-        }
+        Checksums.require(what, expected, (int) crc.getValue(), path, offset);
     }
 
     private static byte[] bytes(Region region, long offset, int size) {

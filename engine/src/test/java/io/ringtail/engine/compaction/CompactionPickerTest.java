@@ -27,7 +27,7 @@ class CompactionPickerTest {
     }
 
     private Horizon horizon(long memtableMinHlc) {
-        return new Horizon(NOW, memtableMinHlc, key -> false, floors, TombstoneRule.ALONE);
+        return new Horizon(NOW, memtableMinHlc, key -> false, floors, TombstoneRule.ALONE, Long.MAX_VALUE);
     }
 
     /** A table of {@code mib} in the {@code part}-th of {@code parts} equal parts of the ring. */
@@ -77,17 +77,24 @@ class CompactionPickerTest {
         assertThat(pick(options(2), Set.of(2L))).isEqualTo("nothing");
     }
 
+    private record LevelStats(int tables, long bytes, int mostOverlap) {
+        LevelStats(List<TableInfo> level) {
+            this(level.size(), level.stream().mapToLong(TableInfo::bytes).sum(),
+                    CompactionPicker.mostOverlapping(level).size());
+        }
+    }
+
     @Test
     void levelsAreReported() {
         table(64, 0, 1);
         table(64, 0, 1);
         table(64, 2, 4);
-        List<LevelStats> levels = CompactionPicker.levels(tables, options(2));
+        List<LevelStats> levels = CompactionPicker.byLevel(tables, options(2)).stream().map(LevelStats::new).toList();
         int flushLevel = CompactionPicker.level(tables.getFirst(), options(2));
         assertThat(levels).hasSize(flushLevel + 2);
-        assertThat(levels.get(flushLevel)).isEqualTo(new LevelStats(flushLevel, 2, 128 * MIB, 2));
-        assertThat(levels.get(flushLevel + 1)).isEqualTo(new LevelStats(flushLevel + 1, 1, 64 * MIB, 1));
-        assertThat(CompactionPicker.mostOverlap(tables)).isEqualTo(3);
+        assertThat(levels.get(flushLevel)).isEqualTo(new LevelStats(2, 128 * MIB, 2));
+        assertThat(levels.get(flushLevel + 1)).isEqualTo(new LevelStats(1, 64 * MIB, 1));
+        assertThat(CompactionPicker.mostOverlapping(tables)).hasSize(3);
     }
 
     @Test
@@ -190,9 +197,12 @@ class CompactionPickerTest {
     void expiredValuesAreGarbageOnceItIsSettledThatTheyAre() {
         // All have ended long ago, between 1000 and 2000.
         table(64, 0, 1, 0, 64 * 8192, 50, 100);
-        assertThat(pickIn(new Horizon(NOW, -1, key -> false, floors, settledThrough(1_200)))).as("a fifth").isEqualTo("nothing");
-        assertThat(pickIn(new Horizon(NOW, -1, key -> false, floors, settledThrough(1_800)))).as("four fifths").isEqualTo("GARBAGE [1]");
-        assertThat(pickIn(new Horizon(NOW, -1, key -> false, floors, TombstoneRule.KEEP))).isEqualTo("nothing");
+        assertThat(pickIn(new Horizon(NOW, -1, key -> false, floors, settledThrough(1_200), Long.MAX_VALUE)))
+                .as("a fifth").isEqualTo("nothing");
+        assertThat(pickIn(new Horizon(NOW, -1, key -> false, floors, settledThrough(1_800), Long.MAX_VALUE)))
+                .as("four fifths").isEqualTo("GARBAGE [1]");
+        assertThat(pickIn(new Horizon(NOW, -1, key -> false, floors, TombstoneRule.KEEP, Long.MAX_VALUE)))
+                .isEqualTo("nothing");
     }
 
     @Test
@@ -241,7 +251,7 @@ class CompactionPickerTest {
     private int overlapAtZero() {
         int count = 0;
         for (TableInfo table : tables) {
-            count += table.holdsToken(1) ? 1 : 0;
+            count += TableSet.holdsToken(table, 1) ? 1 : 0;
         }
         return count;
     }

@@ -76,7 +76,9 @@ class CompactionPropertyTest {
                 Optional<CompactionResult> done;
                 int tasks = 0;
                 do {
-                    done = tables.compact(new Horizon(nowMillis, memtableMinHlc, key -> isIn(key, memtable, frozen), floors.clone(), rule));
+                    done = tables.compact(new Horizon(
+                            nowMillis, memtableMinHlc, key -> isIn(key, memtable, frozen),
+                            floors.clone(), rule, Long.MAX_VALUE));
                     assertThat(++tasks).as("seed %d: compaction comes to an end", seed).isLessThan(200);
                 } while (done.isPresent() && random.nextInt(10) > 0);
                 TreeMap<byte[], Record> unflushed = new TreeMap<>(frozen);

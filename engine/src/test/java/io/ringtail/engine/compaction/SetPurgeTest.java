@@ -51,7 +51,7 @@ class SetPurgeTest {
     }
 
     private Horizon horizon(long nowMillis, TombstoneRule rule) {
-        return new Horizon(nowMillis, memtableMinHlc, inMemtables, new long[256], rule);
+        return new Horizon(nowMillis, memtableMinHlc, inMemtables, new long[256], rule, Long.MAX_VALUE);
     }
 
     private byte[] header() {

@@ -109,13 +109,18 @@ final class TableSet implements AutoCloseable {
             long token = table.properties().minToken();
             int covering = 0;
             for (Sstable other : tables) {
-                if (TableInfo.of(other).holdsToken(token)) {
+                if (holdsToken(TableInfo.of(other), token)) {
                     covering++;
                 }
             }
             most = Math.max(most, covering);
         }
         return most;
+    }
+
+    static boolean holdsToken(TableInfo table, long token) {
+        return Long.compareUnsigned(table.minToken(), token) <= 0
+                && Long.compareUnsigned(token, table.maxToken()) <= 0;
     }
 
     long bytes() {

@@ -6,6 +6,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePart;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,7 +127,9 @@ class MemtableMembersTest {
                         expected.put(k, v);
                     }
                 });
-                assertMeets(memtable.cursorBehind(new Key().setEncoded(behind, 0, behind.length), through), expected, context);
+                assertMeets(
+                        memtable.cursorBehind(new Key().setEncoded(behind, 0, behind.length), through, ValuePart.ALL),
+                        expected, context);
             }
         }
     }
@@ -151,7 +154,8 @@ class MemtableMembersTest {
                 TreeMap<byte[], Long> before = new TreeMap<>(ORDER);
                 byte[] behind = randomBehind(random);
                 before.putAll(model.tailMap(behind, false));
-                try (RecordCursor cursor = memtable.cursorBehind(new Key().setEncoded(behind, 0, behind.length), -1)) {
+                try (RecordCursor cursor =
+                        memtable.cursorBehind(new Key().setEncoded(behind, 0, behind.length), -1, ValuePart.ALL)) {
                     byte[] last = behind;
                     while (true) {
                         for (int i = 0; random.nextInt(4) == 0 && i < 8; i++) {

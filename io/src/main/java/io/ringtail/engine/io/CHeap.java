@@ -4,6 +4,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,16 +25,12 @@ final class CHeap {
         return MALLOC != null && FREE != null;
     }
 
-    /** Memory whose content is undefined. */
+    /** Memory whose content is undefined. Only where that {@linkplain #isPossible is possible}. */
     @SuppressWarnings("restricted")
     static MemorySegment allocate(long size) {
-        MethodHandle malloc = MALLOC;
-        if (malloc == null) {
-            throw new IllegalStateException("there is no malloc");
-        }
         MemorySegment memory;
         try {
-            memory = (MemorySegment) malloc.invokeExact(size);
+            memory = (MemorySegment) Objects.requireNonNull(MALLOC).invokeExact(size);
         } catch (Throwable e) {
             throw new AssertionError("malloc", e);
         }
@@ -44,12 +41,8 @@ final class CHeap {
     }
 
     static void free(MemorySegment memory) {
-        MethodHandle free = FREE;
-        if (free == null) {
-            throw new IllegalStateException("there is no free");
-        }
         try {
-            free.invokeExact(memory);
+            Objects.requireNonNull(FREE).invokeExact(memory);
         } catch (Throwable e) {
             throw new AssertionError("free", e);
         }

@@ -1,5 +1,6 @@
 package io.ringtail.engine.io;
 
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 
@@ -18,8 +19,12 @@ public final class Checksums {
         return (int) reused.getValue();
     }
 
-    /** How a wrong checksum is told to people: the same words for every file. */
-    public static String mismatch(String what, int stored, int computed) {
-        return String.format(Locale.ROOT, "%s has CRC32C %08x, its bytes give %08x", what, stored, computed);
+    /** Throws if two checksums differ, in the same words for every file. */
+    public static void require(String what, int stored, int computed, Path file, long offset)
+            throws CorruptionException {
+        if (stored != computed) {
+            String why = String.format(Locale.ROOT, "%s has CRC32C %08x, its bytes give %08x", what, stored, computed);
+            throw new CorruptionException(file, offset, why);
+        }
     }
 }

@@ -81,11 +81,7 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
             throw new CorruptionException(file, offset, "no footer at the end: the file was cut or never sealed");
         }
         int stored = (int) INT.get(bytes, CRC_OFFSET);
-        int computed = Checksums.of(bytes, 0, CRC_OFFSET);
-        if (stored != computed) {
-            throw new CorruptionException(
-                    file, offset + CRC_OFFSET, Checksums.mismatch("file footer", stored, computed));
-        }
+        Checksums.require("file footer", stored, Checksums.of(bytes, 0, CRC_OFFSET), file, offset + CRC_OFFSET);
         long contentSize = (long) LONG.get(bytes, 0);
         if (contentSize != offset) {
             throw new CorruptionException(

@@ -72,10 +72,7 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
             throw new CorruptionException(file, 0, "not a file of Ringtail: it does not begin with RINGTAIL");
         }
         int stored = (int) INT.get(bytes, CRC_OFFSET);
-        int computed = Checksums.of(bytes, 0, CRC_OFFSET);
-        if (stored != computed) {
-            throw new CorruptionException(file, CRC_OFFSET, Checksums.mismatch("file header", stored, computed));
-        }
+        Checksums.require("file header", stored, Checksums.of(bytes, 0, CRC_OFFSET), file, CRC_OFFSET);
         if ((int) INT.get(bytes, ZERO_OFFSET) != 0) {
             throw new CorruptionException(file, ZERO_OFFSET, "file header field that must be zero is not");
         }

@@ -16,12 +16,10 @@ import java.util.UUID;
 final class FileStatus {
     private static final long STATX = LinuxCalls.find("statx");
     private static final long STATFS = LinuxCalls.find("statfs");
-    private static final long OPEN = LinuxCalls.find("open");
     private static final long IOCTL = LinuxCalls.find("ioctl");
-    private static final long CLOSE = LinuxCalls.find("close");
 
     private static final int AT_FDCWD = -100;
-    private static final int O_CLOEXEC = 0x80000;
+    private static final int O_RDONLY = 0;
     private static final int STATX_BLOCKS = 0x400;
     private static final int STATX_BLOCKS_OFFSET = 48;
     private static final int STATX_MNT_ID_UNIQUE = 0x4000;
@@ -68,13 +66,7 @@ final class FileStatus {
     static Optional<UUID> btrfsId(Path directory) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment result = arena.allocate(RESULT_BYTES, Long.BYTES);
-            long name = arena.allocateFrom(directory.toString()).address();
-            int descriptor = LinuxCalls.call(OPEN, name, O_CLOEXEC, 0, 0);
-            if (descriptor < 0) {
-                return Optional.empty();
-            }
-            int outcome = LinuxCalls.call(IOCTL, descriptor, BTRFS_IOC_FS_INFO, result.address(), 0);
-            int ignored = LinuxCalls.call(CLOSE, descriptor, 0, 0, 0); // nothing was written through it
+            int outcome = LinuxCalls.callOnFile(directory, O_RDONLY, IOCTL, BTRFS_IOC_FS_INFO, result.address(), 0);
             var id = result.asSlice(BTRFS_FSID_OFFSET).asByteBuffer();
             return outcome == 0 ? Optional.of(new UUID(id.getLong(), id.getLong())) : Optional.empty();
         }

@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,10 @@ final class LinuxCalls {
 
     private static final StructLayout STATE = Linker.Option.captureStateLayout();
     private static final @Nullable MethodHandle CALL = link();
+
+    private static final int O_CLOEXEC = 0x80000;
+    private static final long OPEN = find("open");
+    private static final long CLOSE = find("close");
 
     private LinuxCalls() {}
 
@@ -78,6 +83,23 @@ final class LinuxCalls {
             return result == -1 ? -errorOf(state) : result;
         } catch (Throwable e) {
             throw new AssertionError("a call of the C library", e);
+        }
+    }
+
+    /**
+     * Opens a file for one call that takes its descriptor and writes nothing through it.
+     *
+     * @return as {@link #call} does, of the opening if that has failed
+     */
+    static int callOnFile(Path file, int openFlags, long function, long second, long third, long fourth) {
+        try (Arena arena = Arena.ofConfined()) {
+            int descriptor = call(OPEN, arena.allocateFrom(file.toString()).address(), openFlags | O_CLOEXEC, 0, 0);
+            if (descriptor < 0) {
+                return descriptor;
+            }
+            int result = call(function, descriptor, second, third, fourth);
+            int ignored = call(CLOSE, descriptor, 0, 0, 0);
+            return result;
         }
     }
 

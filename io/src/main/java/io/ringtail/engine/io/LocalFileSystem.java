@@ -109,11 +109,7 @@ public final class LocalFileSystem implements FileSystem {
 
     @Override
     public long size(Path file) throws IOException {
-        try {
-            return Files.size(file);
-        } catch (IOException e) {
-            throw typed(file, "size of", e, 0);
-        }
+        return attempt(file, "size of", () -> Files.size(file));
     }
 
     @Override
@@ -129,29 +125,18 @@ public final class LocalFileSystem implements FileSystem {
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw typed(directory, "create directory", e, 0);
-        }
+        attempt(directory, "create directory", () -> Files.createDirectories(directory));
     }
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
-            throw typed(to, "rename " + from + " to", e, 0);
-        }
+        attempt(to, "rename " + from + " to",
+                () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
     }
 
     @Override
     public void link(Path existing, Path link) throws IOException {
-        try {
-            Files.createLink(link, existing);
-        } catch (IOException e) {
-            throw typed(link, "link " + existing + " as", e, 0);
-        }
+        attempt(link, "link " + existing + " as", () -> Files.createLink(link, existing));
     }
 
     @Override
@@ -165,11 +150,7 @@ public final class LocalFileSystem implements FileSystem {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        } catch (IOException e) {
-            throw typed(directory, "sync directory", e, 0);
-        }
+        sync(directory, "sync directory");
     }
 
     @Override
@@ -177,14 +158,18 @@ public final class LocalFileSystem implements FileSystem {
         for (Path file : list(directory)) {
             // Closing any channel of the lock file would release its lock.
             if (!file.endsWith(LOCK_FILE) && Files.isReadable(file)) {
-                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-                    channel.force(true);
-                } catch (IOException e) {
-                    throw typed(file, "sync", e, 0);
-                }
+                sync(file, "sync");
             }
         }
         syncDirectory(directory);
+    }
+
+    private static void sync(Path file, String operation) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            channel.force(true);
+        } catch (IOException e) {
+            throw typed(file, operation, e, 0);
+        }
     }
 
     @Override
@@ -229,11 +214,7 @@ public final class LocalFileSystem implements FileSystem {
 
     @Override
     public long mount(Path directory) throws IOException {
-        try {
-            return MountIdentity.of(directory);
-        } catch (IOException e) {
-            throw typed(directory, "look at", e, 0);
-        }
+        return attempt(directory, "look at", () -> MountIdentity.of(directory));
     }
 
     @Override
@@ -276,6 +257,19 @@ public final class LocalFileSystem implements FileSystem {
         channel.read(text, 0);
         String pid = StandardCharsets.US_ASCII.decode(text.flip()).toString().trim();
         return !pid.isEmpty() && pid.chars().allMatch(Character::isDigit) ? "process " + pid : "another process";
+    }
+
+    interface Operation<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs an operation that writes no data, and throws its failure {@linkplain #typed typed}. */
+    static <T> T attempt(Path file, String name, Operation<T> operation) throws IOException {
+        try {
+            return operation.run();
+        } catch (IOException e) {
+            throw typed(file, name, e, 0);
+        }
     }
 
     /** What the operating system said, as one of the types of this package; {@code wanted} bytes were to be written. */

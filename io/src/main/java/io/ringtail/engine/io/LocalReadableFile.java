@@ -6,22 +6,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /** A file of the operating system, open for positional reads. Its user closes it. Safe for concurrent use. */
-final class LocalReadableFile implements ReadableFile {
-    private final Path file;
-    private final FileChannel channel;
-
-    LocalReadableFile(Path file, FileChannel channel) {
-        this.file = file;
-        this.channel = channel;
-    }
-
+record LocalReadableFile(Path file, FileChannel channel) implements ReadableFile {
     @Override
     public long size() throws IOException {
-        try {
-            return channel.size();
-        } catch (IOException e) {
-            throw LocalFileSystem.typed(file, "size of", e, 0);
-        }
+        return LocalFileSystem.attempt(file, "size of", channel::size);
     }
 
     @Override

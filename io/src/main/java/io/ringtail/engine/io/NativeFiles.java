@@ -18,12 +18,9 @@ final class NativeFiles {
 
     private static final int EOPNOTSUPP = 95;
     private static final int O_WRONLY = 1;
-    private static final int O_CLOEXEC = 0x80000;
     private static final int FALLOC_FL_KEEP_SIZE = 1;
     private static final int POSIX_FADV_DONTNEED = 4;
 
-    private static final long OPEN = LinuxCalls.find("open");
-    private static final long CLOSE = LinuxCalls.find("close");
     private static final long FALLOCATE = LinuxCalls.find("fallocate");
     private static final long TRUNCATE = LinuxCalls.find("truncate");
     private static final long FADVISE = LinuxCalls.find("posix_fadvise");
@@ -34,16 +31,7 @@ final class NativeFiles {
      * Reserves blocks for {@code [0, size)} of an existing file; returns {@link #OK}, {@link #UNSUPPORTED} or an errno.
      */
     static int reserve(Path file, long size) {
-        try (Arena arena = Arena.ofConfined()) {
-            long name = arena.allocateFrom(file.toString()).address();
-            int descriptor = LinuxCalls.call(OPEN, name, O_WRONLY | O_CLOEXEC, 0, 0);
-            if (descriptor < 0) {
-                return outcome(descriptor);
-            }
-            int result = LinuxCalls.call(FALLOCATE, descriptor, FALLOC_FL_KEEP_SIZE, 0, size);
-            int ignored = LinuxCalls.call(CLOSE, descriptor, 0, 0, 0); // nothing was written through it
-            return outcome(result);
-        }
+        return outcome(LinuxCalls.callOnFile(file, O_WRONLY, FALLOCATE, FALLOC_FL_KEEP_SIZE, 0, size));
     }
 
     /** Cuts the file to {@code size} and frees what was reserved beyond; returns as {@link #reserve} does. */
@@ -55,14 +43,7 @@ final class NativeFiles {
 
     /** Frees the clean pages of {@code [0, size)}, and starts to write the others. If it fails, the pages stay. */
     static void dropFromCache(Path file, long size) {
-        try (Arena arena = Arena.ofConfined()) {
-            long name = arena.allocateFrom(file.toString()).address();
-            int descriptor = LinuxCalls.call(OPEN, name, O_WRONLY | O_CLOEXEC, 0, 0);
-            if (descriptor >= 0) {
-                int ignored = LinuxCalls.call(FADVISE, descriptor, 0, size, POSIX_FADV_DONTNEED);
-                ignored = LinuxCalls.call(CLOSE, descriptor, 0, 0, 0);
-            }
-        }
+        int ignored = LinuxCalls.callOnFile(file, O_WRONLY, FADVISE, 0, size, POSIX_FADV_DONTNEED);
     }
 
     private static int outcome(int result) {
