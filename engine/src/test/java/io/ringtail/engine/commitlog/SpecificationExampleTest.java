@@ -44,7 +44,8 @@ class SpecificationExampleTest {
             log.sync();
             byte[] more = "!".getBytes(StandardCharsets.US_ASCII);
             log.frame().addPatch(
-                    key, new ValuePatch().base(0x0100, 1).version(0x0180, 1, 0).bytes(value.length, more, 0, more.length));
+                    key,
+                    new ValuePatch().base(0x0100, 1).version(0x0180, 1, 0).bytes(value.length, more, 0, more.length));
             log.addClear(0, 0x0200);
         }
         String written = HexFormat.of().formatHex(disk.content(LogFormat.segmentFile(directory, 1)));
