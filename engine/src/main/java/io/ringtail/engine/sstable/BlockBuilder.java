@@ -1,5 +1,6 @@
 package io.ringtail.engine.sstable;
 
+import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.Arrays;
@@ -22,23 +23,22 @@ final class BlockBuilder {
 
     /** Bytes of the block as it stands. */
     int rawSize() {
-        return blockSize(count, entriesSize);
+        return (int) blockSize(count, entriesSize);
     }
 
     /** Bytes of the block if an entry of {@code entrySize} were added. */
     long rawSizeWith(long entrySize) {
-        long narrow = 4 + (count + 1L) * 10 + entriesSize + entrySize;
-        return narrow < Block.WIDE_FROM ? narrow : narrow + (count + 1L) * 2;
+        return blockSize(count + 1L, entriesSize + entrySize);
     }
 
-    private static int blockSize(int count, int entriesSize) {
-        int narrow = 4 + count * 10 + entriesSize;
+    private static long blockSize(long count, long entriesSize) {
+        long narrow = 4 + count * 10 + entriesSize;
         return narrow < Block.WIDE_FROM ? narrow : narrow + count * 2;
     }
 
     static long entrySize(Key key, Record record) {
         int restSize = key.size() - Key.DATABASE_OFFSET;
-        return (long) Block.varintSize(restSize) + restSize + record.size();
+        return (long) Varints.size(restSize) + restSize + record.size();
     }
 
     void add(Key key, Record record) {
@@ -58,7 +58,7 @@ final class BlockBuilder {
 
     private static int putKey(Key key, byte[] target, int offset) {
         int restSize = key.size() - Key.DATABASE_OFFSET;
-        int at = Block.putVarint(target, offset, restSize);
+        int at = Varints.put(target, offset, restSize);
         System.arraycopy(key.bytes(), Key.DATABASE_OFFSET, target, at, restSize);
         return at + restSize;
     }

@@ -53,7 +53,7 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
         INT.set(header, VERSION_OFFSET, version);
         LONG.set(header, STORE_ID_OFFSET, storeId);
         LONG.set(header, FILE_ID_OFFSET, fileId);
-        INT.set(header, CRC_OFFSET, crc(header));
+        INT.set(header, CRC_OFFSET, Checksums.of(header, 0, CRC_OFFSET));
         return header;
     }
 
@@ -72,10 +72,7 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
             throw new CorruptionException(file, 0, "not a file of Ringtail: it does not begin with RINGTAIL");
         }
         int stored = (int) INT.get(bytes, CRC_OFFSET);
-        int computed = crc(bytes);
-        if (stored != computed) {
-            throw new CorruptionException(file, CRC_OFFSET, Checksums.mismatch("file header", stored, computed));
-        }
+        Checksums.require("file header", stored, Checksums.of(bytes, 0, CRC_OFFSET), file, CRC_OFFSET);
         if ((int) INT.get(bytes, ZERO_OFFSET) != 0) {
             throw new CorruptionException(file, ZERO_OFFSET, "file header field that must be zero is not");
         }
@@ -102,11 +99,5 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
                     : CorruptionException.newerFormat(file, VERSION_OFFSET, what);
         }
         return this;
-    }
-
-    private static int crc(byte[] header) {
-        CRC32C crc = new CRC32C();
-        crc.update(header, 0, CRC_OFFSET);
-        return (int) crc.getValue();
     }
 }
