@@ -26,7 +26,7 @@ final class SourceTreeTest {
     private static final Map<String, Integer> LONGER_FILES = Map.of("Overlay.java", 526, "Pipeline.java", 524);
 
     /** Lower this number when a file leaves the list. Never raise it. */
-    private static final int OLDER_FILE_COUNT = 1455;
+    private static final int OLDER_FILE_COUNT = 1435;
 
     static List<String> modules() throws IOException {
         return Pattern.compile("<module>(.+)</module>")
