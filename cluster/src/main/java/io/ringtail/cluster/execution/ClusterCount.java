@@ -27,23 +27,7 @@ record ClusterCount(
 
     /** Of the slots {@code [firstSlot, endSlot)}. */
     long of(int firstSlot, int endSlot) {
-        long keys = 0;
-        for (int slot = firstSlot; slot < endSlot; ) {
-            Optional<CountedSlots> counted = ask(slot, endSlot);
-            if (counted.isEmpty()) {
-                // The walk fails as well if too few replicas answer, and says why.
-                return keys + walk(slot, endSlot);
-            }
-            BitSet disputed = counted.get().disputed();
-            for (int from = disputed.nextSetBit(0);
-                    from >= 0;
-                    from = disputed.nextSetBit(disputed.nextClearBit(from))) {
-                keys += walk(from, disputed.nextClearBit(from));
-            }
-            keys += Arrays.stream(counted.get().keys()).sum();
-            slot = counted.get().endSlot();
-        }
-        return keys;
+        return Arrays.stream(bySlot(firstSlot, endSlot)).sum();
     }
 
     /** The same for each of the slots by itself. */
@@ -52,6 +36,7 @@ record ClusterCount(
         for (int slot = firstSlot; slot < endSlot; ) {
             Optional<CountedSlots> counted = ask(slot, endSlot);
             if (counted.isEmpty()) {
+                // The walk fails as well if too few replicas answer, and says why.
                 walkInto(counts, firstSlot, slot, endSlot);
                 break;
             }
@@ -70,21 +55,12 @@ record ClusterCount(
 
     /** @param baseSlot the slot of the first count */
     private void walkInto(long[] counts, int baseSlot, int firstSlot, int endSlot) {
-        try (ClusterWalk keys = begin(firstSlot, endSlot)) {
+        try (ClusterWalk keys = scan.apply(HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1))) {
+            keys.expectMany();
             while (keys.next()) {
                 counts[keys.key().slot() - baseSlot]++;
             }
         }
-    }
-
-    private long walk(int firstSlot, int endSlot) {
-        return begin(firstSlot, endSlot).countRest();
-    }
-
-    private ClusterWalk begin(int firstSlot, int endSlot) {
-        ClusterWalk keys = scan.apply(HashSlot.firstToken(firstSlot), HashSlot.lastToken(endSlot - 1));
-        keys.expectMany();
-        return keys;
     }
 
     /** Empty if a member is too old to tell counts, or if the replicas have not told them in time. */

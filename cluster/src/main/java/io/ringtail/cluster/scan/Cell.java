@@ -1,11 +1,17 @@
 package io.ringtail.cluster.scan;
 
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The live keys of a range of tokens, as a scan has counted them: about {@value #KEYS} keys within one hash slot. The
- * range ends where that of the slot's next cell begins. Guarded by the lock of the {@link KeyspaceCensus}.
+ * range ends where that of the slot's next cell begins. Part of one {@link SlotCells}, and guarded like it.
  */
 final class Cell {
     /** What a write costs the next count, against some 100 bytes of memory for each cell. */
@@ -25,6 +31,9 @@ final class Cell {
 
     private long[] figures = NONE;
 
+    /** The user keys that were to be listed, in the order of the ring; null while there is none. */
+    private @Nullable List<byte[]> listed;
+
     Cell(long firstToken) {
         this.firstToken = firstToken;
     }
@@ -34,12 +43,32 @@ final class Cell {
         endMillis = Long.MIN_VALUE;
     }
 
-    void add(Key key, boolean expires, long mayGoMillis) {
+    void add(Key key, Record live, long nowMillis) {
         int at = place(key.database());
         figures[at + 1]++;
-        figures[at + 2] += expires ? 1 : 0;
+        figures[at + 2] += live.expireAtMillis() != 0 ? 1 : 0;
         figures[at + 3] += key.token() * MIXER ^ key.token() >>> 29;
-        endMillis = Math.min(endMillis, mayGoMillis);
+        endMillis = Math.min(endMillis, mayGoMillis(live, nowMillis));
+    }
+
+    /** A live key stays until then unless it is written. A hash also goes with its last field. */
+    private static long mayGoMillis(Record live, long nowMillis) {
+        long first = live.expireAtMillis() == 0 ? Long.MAX_VALUE : live.expireAtMillis();
+        if (live.collectionType() != CollectionType.HASH || !live.hasEnds()) {
+            return first;
+        }
+        ShownElements fields = new ShownElements().of(live, nowMillis);
+        long outsideMillis = fields.outsideEndMillis();
+        return Math.min(Math.min(first, fields.nextEndMillis()), outsideMillis == 0 ? first : outsideMillis);
+    }
+
+    void list(byte[] userKey) {
+        listed = listed == null ? new ArrayList<>(1) : listed;
+        listed.add(userKey);
+    }
+
+    List<byte[]> listed() {
+        return listed == null ? List.of() : listed;
     }
 
     void add(Cell other) {
@@ -50,6 +79,7 @@ final class Cell {
             }
         }
         endMillis = Math.min(endMillis, other.endMillis);
+        other.listed().forEach(this::list);
     }
 
     private int place(int database) {

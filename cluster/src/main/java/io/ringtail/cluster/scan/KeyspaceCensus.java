@@ -113,7 +113,7 @@ public final class KeyspaceCensus {
         }
         lock.lock();
         try (StoreSession session = store.session()) {
-            SlotCells all = cells == null ? new SlotCells(store.changes()) : cells;
+            SlotCells all = cells == null ? new SlotCells(store.changes(), _ -> false) : cells;
             cells = all;
             long nowMillis = clock.millis();
             int reached = all.refresh(firstSlot, endSlot, KEYS_AT_ONCE, nowMillis, scan(session, nowMillis));
@@ -182,7 +182,7 @@ public final class KeyspaceCensus {
         return chosen;
     }
 
-    private static SlotResults.Scan scan(StoreSession session, long nowMillis) {
+    private static SlotCells.Scan scan(StoreSession session, long nowMillis) {
         return (from, through) -> new LiveKeyCursor(
                 behind -> session.scanVersionsBehind(behind, from, through),
                 LiveKeyCursor.ALL_DATABASES,

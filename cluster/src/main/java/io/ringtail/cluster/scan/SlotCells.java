@@ -2,19 +2,30 @@ package io.ringtail.cluster.scan;
 
 import io.ringtail.engine.SlotChanges;
 import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.RecordCursor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The {@link Cell}s of all hash slots. A cell is scanned again only if one of its keys has been written or may have
- * expired. So a count costs by what has changed since the last one. Guarded by the lock of the {@link KeyspaceCensus}.
+ * expired. So a count costs by what has changed since the last one. A list of keys is kept
+ * the same way. A result is exact if it is refreshed outside of the exclusive section, and again within.
+ *
+ * <p>Confined to one thread, or guarded by its owner.
  */
-final class SlotCells {
+public final class SlotCells {
     /** Slots that one cursor scans, if all their cells are due. */
     private static final int STRETCH_MAX = 256;
 
     private static final long PREFIX_MASK = -1L << Integer.SIZE;
+
+    /** Scans the live keys with tokens between two, both inclusive. */
+    @FunctionalInterface
+    public interface Scan {
+        RecordCursor keys(long fromToken, long throughToken);
+    }
 
     /** A scan that can stop before a key. */
     private static final class Keys implements AutoCloseable {
@@ -36,6 +47,7 @@ final class SlotCells {
     }
 
     private final SlotChanges changes;
+    private final Predicate<Key> isListed;
     private final Cell[][] cells = new Cell[HashSlot.COUNT][];
 
     /** Of the cells of each slot. */
@@ -45,9 +57,14 @@ final class SlotCells {
     private SlotChanges.Counts seenChanges;
 
     private long keysScanned;
+    private int slotsScanned;
 
-    /** @param changes {@linkplain SlotChanges#keepTokens keeps tokens} */
-    SlotCells(SlotChanges changes) {
+    /**
+     * @param changes {@linkplain SlotChanges#keepTokens keeps tokens}
+     * @param isListed which keys are kept by name, besides being counted
+     */
+    public SlotCells(SlotChanges changes, Predicate<Key> isListed) {
+        this.isListed = isListed;
         this.changes = changes;
         seenChanges = changes.counts();
         for (int slot = 0; slot < HashSlot.COUNT; slot++) {
@@ -66,13 +83,25 @@ final class SlotCells {
         return keysScanned;
     }
 
+    /** The listed user keys of a slot, as of its last refresh. */
+    public List<byte[]> listedIn(int slot) {
+        return sums[slot].listed();
+    }
+
+    /** Brings all slots up to date. Returns how many of them had to be scanned, wholly or in part. */
+    public int refreshAll(long nowMillis, Scan scan) {
+        slotsScanned = 0;
+        int ignored = refresh(0, HashSlot.COUNT, Long.MAX_VALUE, nowMillis, scan);
+        return slotsScanned;
+    }
+
     /**
      * Brings the slots {@code [first, end)} up to date.
      *
      * @param keysMax after so many scanned keys it stops at the end of a slot
      * @return the first slot that is not up to date
      */
-    int refresh(int first, int end, long keysMax, long nowMillis, SlotResults.Scan scan) {
+    int refresh(int first, int end, long keysMax, long nowMillis, Scan scan) {
         invalidateChanged();
         long before = keysScanned;
         int slot = first;
@@ -138,7 +167,7 @@ final class SlotCells {
         return true;
     }
 
-    private void rescanDue(int slot, long nowMillis, SlotResults.Scan scan) {
+    private void rescanDue(int slot, long nowMillis, Scan scan) {
         if (sums[slot].endMillis > nowMillis) {
             return;
         }
@@ -171,7 +200,8 @@ final class SlotCells {
         long lastPrefix = firstToken;
         int count = 0;
         for (; keys.hasKeyThrough(lastToken); keys.isAtKey = keys.cursor.next()) {
-            long prefix = keys.cursor.key().token() & PREFIX_MASK;
+            Key key = keys.cursor.key();
+            long prefix = key.token() & PREFIX_MASK;
             if (count >= Cell.KEYS && prefix != lastPrefix) {
                 cell = new Cell(prefix);
                 into.add(cell);
@@ -180,10 +210,10 @@ final class SlotCells {
             lastPrefix = prefix;
             count++;
             keysScanned++;
-            cell.add(
-                    keys.cursor.key(),
-                    keys.cursor.record().expireAtMillis() != 0,
-                    SlotResults.mayGoMillis(keys.cursor.record(), nowMillis));
+            cell.add(key, keys.cursor.record(), nowMillis);
+            if (isListed.test(key)) {
+                cell.list(key.userKey());
+            }
         }
         if (count < Cell.KEYS / 2 && into.size() - firstIndex > 1) {
             into.removeLast();
@@ -198,5 +228,6 @@ final class SlotCells {
         }
         cells[slot] = made.toArray(Cell[]::new);
         sums[slot] = sum;
+        slotsScanned++;
     }
 }

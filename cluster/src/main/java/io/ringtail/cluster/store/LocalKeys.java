@@ -2,19 +2,15 @@ package io.ringtail.cluster.store;
 
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.scan.KeyFilter;
-import io.ringtail.cluster.scan.SlotResults;
+import io.ringtail.cluster.scan.SlotCells;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.SlotChanges;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.RecordCursor;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds keys for the commands of a transaction before the transaction takes the exclusive section. Within the section
@@ -39,7 +35,7 @@ public final class LocalKeys {
     private final Source source;
     private final CriticalSection section;
     private final SlotChanges changes;
-    private final Map<Question, SlotResults<byte[][]>> found = new HashMap<>();
+    private final Map<Question, SlotCells> found = new HashMap<>();
     private int keptBytes;
 
     LocalKeys(Source source, CriticalSection section, SlotChanges changes) {
@@ -59,10 +55,11 @@ public final class LocalKeys {
     /** Finds keys now, so that {@link #give} reads only the slots that have changed since. */
     public void find(int database, KeyFilter filter) {
         Question question = new Question(database, filter);
-        SlotResults<byte[][]> results = found.computeIfAbsent(question, asked -> new SlotResults<>(changes));
+        changes.keepTokens();
+        SlotCells cells = found.computeIfAbsent(question, _ -> new SlotCells(changes, key -> keeps(filter, key)));
         try {
             int rounds = 0;
-            while (refresh(question, results) > FEW_SLOTS && ++rounds < ROUNDS) {
+            while (refresh(database, cells) > FEW_SLOTS && ++rounds < ROUNDS) {
                 continue;
             }
         } catch (QuorumException e) {
@@ -71,58 +68,35 @@ public final class LocalKeys {
         }
     }
 
-    private int refresh(Question question, SlotResults<byte[][]> results) {
-        return results.refresh(
-                section.nowMillis(),
-                (from, through) -> source.scan(question.database, from, through),
-                new Gathering(question.filter));
+    private int refresh(int database, SlotCells cells) {
+        return cells.refreshAll(section.nowMillis(), (from, through) -> source.scan(database, from, through));
     }
 
     /** See {@link Source#eachKey}. False, and nothing done, if the keys were not found ahead. */
     boolean give(int database, KeyFilter filter, Consumer<Key> taker) {
-        Question question = new Question(database, filter);
-        SlotResults<byte[][]> results = found.get(question);
-        if (results == null) {
+        SlotCells cells = found.get(new Question(database, filter));
+        if (cells == null) {
             return false;
         }
-        int ignored = refresh(question, results);
+        int ignored = refresh(database, cells);
         Key key = new Key();
         for (int slot = 0; slot < HashSlot.COUNT; slot++) {
-            byte @Nullable [][] keys = results.of(slot);
-            for (int i = 0; keys != null && i < keys.length; i++) {
-                taker.accept(key.set(database, keys[i]));
+            for (byte[] userKey : cells.listedIn(slot)) {
+                taker.accept(key.set(database, userKey));
             }
         }
         return true;
     }
 
-    private final class Gathering implements SlotResults.Gatherer<byte[][]> {
-        private static final byte[][] NONE = {};
-
-        private final KeyFilter filter;
-        private final List<byte[]> keys = new ArrayList<>();
-
-        Gathering(KeyFilter filter) {
-            this.filter = filter;
+    /** Whether a key is asked for. Its memory is counted then. */
+    private boolean keeps(KeyFilter filter, Key key) {
+        if (!filter.takes(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
+            return false;
         }
-
-        @Override
-        public void take(RecordCursor at) {
-            Key key = at.key();
-            if (filter.takes(key.bytes(), key.userKeyOffset(), key.userKeySize())) {
-                keptBytes += key.userKeySize() + KEY_OVERHEAD;
-                if (keptBytes > KEPT_BYTES_MAX) {
-                    throw new QuorumException("ERR the keys are too many for a transaction");
-                }
-                keys.add(key.userKey());
-            }
+        keptBytes += key.userKeySize() + KEY_OVERHEAD;
+        if (keptBytes > KEPT_BYTES_MAX) {
+            throw new QuorumException("ERR the keys are too many for a transaction");
         }
-
-        @Override
-        public byte[][] result() {
-            byte[][] all = keys.isEmpty() ? NONE : keys.toArray(byte[][]::new);
-            keys.clear();
-            return all;
-        }
+        return true;
     }
 }
