@@ -37,9 +37,10 @@ public final class ClusterWalk extends PausingScan {
     private final @Nullable ConsistencyLevel level;
     private final long nowMillis;
     private final long timeoutMillis;
-    private final boolean isOfMembers;
+    /** Whether it meets everything, members of a collection and what is deleted, and not only live keys. */
+    private boolean isOfMembers;
     private long fromToken;
-    private byte[] after;
+    private byte[] after = FROM_THE_BEGINNING;
     private int entriesMax = FIRST_ENTRIES;
     private int pagesTaken;
     private boolean atEnd;
@@ -60,25 +61,6 @@ public final class ClusterWalk extends PausingScan {
             @Nullable ConsistencyLevel level,
             long nowMillis,
             long timeoutMillis) {
-        this(quorums, loop, database, fromToken, throughToken, FROM_THE_BEGINNING, level, nowMillis, timeoutMillis);
-    }
-
-    /**
-     * @param after the internal key behind which a walk begins that meets everything, members of a collection and what
-     * is deleted; empty for one that meets live keys
-     */
-    private ClusterWalk(
-            Quorums quorums,
-            Loop loop,
-            int database,
-            long fromToken,
-            long throughToken,
-            byte[] after,
-            @Nullable ConsistencyLevel level,
-            long nowMillis,
-            long timeoutMillis) {
-        this.after = after;
-        this.isOfMembers = after.length > 0;
         this.quorums = quorums;
         this.loop = loop;
         this.database = database;
@@ -93,7 +75,10 @@ public final class ClusterWalk extends PausingScan {
     /** A walk over the records behind an internal key that have its token, which are for the caller to tell apart. */
     ClusterWalk ofMembers(byte[] behind) {
         long token = Key.token(behind, 0);
-        return new ClusterWalk(quorums, loop, database, token, token, behind, level, nowMillis, timeoutMillis);
+        ClusterWalk members = new ClusterWalk(quorums, loop, database, token, token, level, nowMillis, timeoutMillis);
+        members.after = behind;
+        members.isOfMembers = true;
+        return members;
     }
 
     /** Says that all keys will be wanted: pages are large from the first on. */

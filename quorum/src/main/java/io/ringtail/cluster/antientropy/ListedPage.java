@@ -4,6 +4,7 @@ import io.ringtail.cluster.antientropy.RangeReader.Wanted;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.Pager;
 import io.ringtail.cluster.settle.Forgotten;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.RecordCursor;
@@ -44,11 +45,10 @@ final class ListedPage {
             keys.add(key);
             digests.add(new Digest().read(in));
         }
-        last = in.readBoolean() ? in.readBytes(RangeReader.MAX_KEY_BYTES) : null;
-        if (last != null && (last.length <= Key.PREFIX_SIZE || !isBehindAll(last))) {
+        last = Pager.readEnd(in);
+        if (last != null && !isBehindAll(last)) {
             throw new MalformedMessageException("a page of keys that goes on behind one of " + last.length + " bytes");
         }
-        in.finish();
     }
 
     private void check(Key key) {

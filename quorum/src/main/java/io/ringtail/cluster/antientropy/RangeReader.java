@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.Pager;
 import io.ringtail.cluster.settle.Forgotten;
 import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.engine.Store;
@@ -39,7 +40,6 @@ final class RangeReader {
     static final int BATCH_BYTES = 256 << 10;
 
     private static final int LOOKED_AT_MAX = 1 << 16;
-    static final int MAX_KEY_BYTES = Key.MAX_USER_KEY_SIZE + 64;
 
     private final Store store;
     private final SettledTimes times;
@@ -59,7 +59,7 @@ final class RangeReader {
         }
 
         static Wanted read(MessageReader in) {
-            Wanted wanted = new Wanted(in.readByte(), in.readLong(), in.readLong(), in.readBytes(MAX_KEY_BYTES));
+            Wanted wanted = new Wanted(in.readByte(), in.readLong(), in.readLong(), in.readBytes(Pager.MAX_KEY_BYTES));
             if ((wanted.after.length > 0 && wanted.after.length <= Key.PREFIX_SIZE)
                     || Long.compareUnsigned(wanted.fromToken, wanted.throughToken) > 0) {
                 throw new MalformedMessageException("keys from " + Long.toHexString(wanted.fromToken) + " through "
@@ -67,7 +67,6 @@ final class RangeReader {
             }
             return wanted;
         }
-
 
         long startToken() {
             return after.length == 0 ? fromToken : Key.token(after, 0);
@@ -145,29 +144,19 @@ final class RangeReader {
     /** Appends a page. */
     void list(Wanted wanted, MessageWriter out) {
         MessageWriter entries = new MessageWriter();
-        entries.beginBare();
         Digest digest = new Digest();
-        int count = 0;
-        int lookedAt = 0;
-        byte[] last = null;
         Forgotten forgotten = forgotten();
+        Pager pager = new Pager(PAGE_ENTRIES_MAX, BATCH_BYTES, LOOKED_AT_MAX);
         try (RecordCursor cursor = scan(wanted)) {
-            while (cursor.next()) {
-                Key key = cursor.key();
+            pager.read(cursor, (key, record) -> {
+                int begin = entries.size();
                 if (isCompared(cursor, wanted.share, forgotten)) {
-                    digest.set(cursor.record()).write(entries.writeKey(key));
-                    count++;
+                    digest.set(record).write(entries.writeKey(key));
                 }
-                if (count >= PAGE_ENTRIES_MAX || entries.size() >= BATCH_BYTES || ++lookedAt >= LOOKED_AT_MAX) {
-                    last = Arrays.copyOf(key.bytes(), key.size());
-                    break;
-                }
-            }
+                return entries.size() - begin;
+            });
         }
-        out.writeVarint(count).writeRaw(entries.bytes(), 0, entries.size()).writeBoolean(last != null);
-        if (last != null) {
-            out.writeBytes(last, 0, last.length);
-        }
+        pager.writeEnd(out.writeVarint(pager.entries()).writeRaw(entries.bytes(), 0, entries.size()));
     }
 
     static List<Key> readKeys(MessageReader in) {
@@ -185,7 +174,6 @@ final class RangeReader {
      */
     void fetch(List<Key> keys, MessageWriter out) throws IOException {
         MessageWriter records = new MessageWriter();
-        records.beginBare();
         Record record = new Record();
         int count = 0;
         try (StoreSession session = store.session()) {

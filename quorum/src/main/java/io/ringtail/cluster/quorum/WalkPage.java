@@ -2,6 +2,7 @@ package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.Pager;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
@@ -9,7 +10,6 @@ import io.ringtail.engine.record.HeaderAbove;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.TreeHeader;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,17 +89,11 @@ public final class WalkPage {
         entries = Math.max(entries, source.left);
         int size = reader.readInt();
         source.entries.wrap(answer, reader.skip(size), size);
-        if (reader.readBoolean()) {
-            byte[] last = reader.readBytes(Key.MAX_USER_KEY_SIZE + 64);
-            if (last.length <= Key.PREFIX_SIZE) {
-                throw new MalformedMessageException("a page that ends at a key of " + last.length + " bytes");
-            }
-            // One beyond the stretch's end is possible, when others were asked for less meanwhile.
-            if (horizon == null || Key.compare(last, 0, last.length, horizon, 0, horizon.length) < 0) {
-                horizon = last;
-            }
+        byte[] last = Pager.readEnd(reader);
+        // One beyond the stretch's end is possible, when others were asked for less meanwhile.
+        if (last != null && (horizon == null || Key.compare(last, 0, last.length, horizon, 0, horizon.length) < 0)) {
+            horizon = last;
         }
-        reader.finish();
         return source;
     }
 
@@ -209,7 +203,7 @@ public final class WalkPage {
             if (speaks[i] && Long.compareUnsigned(source.floor, floor) > 0) {
                 floor = source.floor;
             }
-            if (source.isAtEntry && isCurrent(source.key)) {
+            if (source.isAtEntry && current.isSame(source.key)) {
                 if (speaks[i]) {
                     merged.merge(source.record);
                 }
@@ -236,11 +230,6 @@ public final class WalkPage {
 
     private static int compare(Source a, Source b) {
         return Key.compare(a.key.bytes(), 0, a.key.size(), b.key.bytes(), 0, b.key.size());
-    }
-
-    private boolean isCurrent(Key key) {
-        return key.token() == current.token()
-                && Arrays.equals(key.bytes(), 0, key.size(), current.bytes(), 0, current.size());
     }
 
     /** The key it stands at. */

@@ -3,6 +3,7 @@ package io.ringtail.cluster.replica;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.Pager;
 import io.ringtail.cluster.settle.Forgotten;
 import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.engine.Store;
@@ -10,7 +11,6 @@ import io.ringtail.engine.StoreCursor;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import java.util.Arrays;
 
 /**
  * Which keys of a database one member holds in a stretch of the ring, with their versions and without their values: a
@@ -39,8 +39,6 @@ public final class ReplicaScan {
     /** Keys looked at for a page, of other databases too. */
     static final int MAX_LOOKED_AT = 1 << 17;
 
-    private static final int MAX_KEY_BYTES = Key.MAX_USER_KEY_SIZE + 64;
-
     private ReplicaScan() {}
 
     /**
@@ -67,7 +65,7 @@ public final class ReplicaScan {
             int database = in.readByte();
             long fromToken = in.readLong();
             long throughToken = in.readLong();
-            byte[] after = in.readBytes(MAX_KEY_BYTES);
+            byte[] after = in.readBytes(Pager.MAX_KEY_BYTES);
             int entriesMax = in.readInt();
             int bytesMax = in.readInt();
             if (entriesMax < 0 || bytesMax < 1 || (after.length > 0 && after.length <= Key.PREFIX_SIZE)) {
@@ -79,30 +77,30 @@ public final class ReplicaScan {
     }
 
     /**
-     * A record without its value. Of siblings which are live is known only with those of other replicas, so of them
-     * nothing is left out.
+     * Writes a key with its record, without the value, and returns the bytes. Of siblings which are live is known only
+     * with those of other replicas, so of them nothing is left out.
      */
-    private static void writeVersions(Record record, byte[] header, MessageWriter out) {
+    private static int writeEntry(Key key, Record record, byte[] header, MessageWriter out) {
+        int begin = out.size();
+        out.writeKey(key);
         if (record.isCausal()) {
             out.writeRecord(record);
         } else {
             out.writeBytes(header, 0, record.encodeHeader(header, 0));
         }
+        return out.size() - begin;
     }
 
     /**
      * Appends a page to {@code out}. A page that begins among the members of a collection tells its header first.
      */
     static void page(Store store, SettledTimes times, Request request, MessageWriter out) {
-        int entriesMax = Math.min(request.entriesMax(), MAX_ENTRIES);
         int floorAt = out.size();
         out.writeLong(0).writeInt(0).writeInt(0);
         int begin = out.size();
         byte[] after = request.after();
         byte[] header = new byte[Record.MAX_HEADER_SIZE];
-        int entries = 0;
-        int lookedAt = 0;
-        byte[] last = null;
+        int headers = 0;
         Forgotten forgotten = new Forgotten(store, times);
         try (StoreSession session = store.session();
                 StoreCursor cursor = session.scanDatabase(request.database(), after, request.fromToken(), request.throughToken(), 0)) {
@@ -110,36 +108,27 @@ public final class ReplicaScan {
                 // After the scan began: what is silently left out is void by this header, or by an earlier one.
                 Record above = forgotten.beginBehind(new Key().setEncoded(after, 0, after.length));
                 if (!above.isEmpty()) {
-                    out.writeKey(forgotten.keyAbove());
-                    writeVersions(above, header, out);
-                    entries++;
+                    writeEntry(forgotten.keyAbove(), above, header, out);
+                    headers++;
                 }
             }
-            int end = out.size() + Math.min(request.bytesMax(), MAX_BYTES);
-            while (cursor.next()) {
-                Key key = cursor.key();
-                if (key.database() == request.database() && !cursor.record().isEmpty()) {
-                    if (forgotten.is(key, cursor.record())) {
-                        cursor.metInVain();
-                    } else {
-                        out.writeKey(key);
-                        writeVersions(cursor.record(), header, out);
-                        entries++;
-                    }
+            int entriesMax = Math.min(request.entriesMax(), MAX_ENTRIES) - headers;
+            Pager pager = new Pager(entriesMax, Math.min(request.bytesMax(), MAX_BYTES), MAX_LOOKED_AT);
+            pager.read(cursor, (key, record) -> {
+                if (key.database() != request.database() || record.isEmpty()) {
+                    return 0;
                 }
-                if (entries >= entriesMax || out.size() >= end || ++lookedAt >= MAX_LOOKED_AT) {
-                    last = Arrays.copyOf(key.bytes(), key.size());
-                    break;
+                if (forgotten.is(key, record)) {
+                    cursor.metInVain();
+                    return 0;
                 }
-            }
+                return writeEntry(key, record, header, out);
+            });
             // After the scan began: what it has left out as cleared is below this floor.
             out.setLong(floorAt, session.floor(request.database()));
-        }
-        out.setInt(floorAt + Long.BYTES, entries);
-        out.setInt(floorAt + Long.BYTES + Integer.BYTES, out.size() - begin);
-        out.writeBoolean(last != null);
-        if (last != null) {
-            out.writeBytes(last, 0, last.length);
+            out.setInt(floorAt + Long.BYTES, headers + pager.entries());
+            out.setInt(floorAt + Long.BYTES + Integer.BYTES, out.size() - begin);
+            pager.writeEnd(out);
         }
     }
 }

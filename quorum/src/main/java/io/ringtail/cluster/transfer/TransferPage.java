@@ -1,5 +1,6 @@
 package io.ringtail.cluster.transfer;
 
+import io.ringtail.cluster.message.Pager;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +36,7 @@ public final class TransferPage {
 
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> records = new ArrayList<>();
-    private byte @Nullable [] last;
-    private long bytes;
-    private int lookedAt;
+    private final Pager pager = new Pager(MAX_RECORDS, MAX_BYTES, MAX_LOOKED_AT);
 
     private TransferPage() {}
 
@@ -55,29 +53,17 @@ public final class TransferPage {
         TransferPage page = new TransferPage();
         byte[] behind = after == null ? FROM_THE_BEGINNING : after;
         try (StoreSession session = store.session()) {
-            for (int i = 0; i < stretches.count() && page.last == null; i++) {
+            for (int i = 0; i < stretches.count() && page.last() == null; i++) {
                 boolean isPast = behind.length > 0 && Long.compareUnsigned(Key.token(behind, 0), stretches.last(i)) > 0;
                 if (!isPast) {
                     try (RecordCursor cursor = session.scanBehind(behind, stretches.first(i), stretches.last(i))) {
-                        page.read(cursor, key -> isReceiver(ring, key, partition, target));
+                        page.pager.read(cursor, (key, record) ->
+                                isReceiver(ring, key, partition, target) ? page.add(key, record) : 0);
                     }
                 }
             }
         }
         return page;
-    }
-
-    /** Reads on, until the page ends or there is nothing more. */
-    private void read(RecordCursor cursor, Predicate<Key> isWanted) {
-        while (last == null && cursor.next()) {
-            Key key = cursor.key();
-            if (isWanted.test(key)) {
-                add(key, cursor.record());
-            }
-            if (keys.size() >= MAX_RECORDS || bytes >= MAX_BYTES || ++lookedAt >= MAX_LOOKED_AT) {
-                last = Arrays.copyOf(key.bytes(), key.size());
-            }
-        }
     }
 
     private static boolean isReceiver(Ring ring, Key key, int partition, int target) {
@@ -86,12 +72,12 @@ public final class TransferPage {
         return replicas.isReceiver(target);
     }
 
-    private void add(Key key, Record record) {
+    private int add(Key key, Record record) {
         byte[] encoded = new byte[record.size()];
         record.encode(encoded, 0);
         keys.add(Arrays.copyOf(key.bytes(), key.size()));
         records.add(encoded);
-        bytes += key.size() + encoded.length;
+        return key.size() + encoded.length;
     }
 
     public int count() {
@@ -110,7 +96,7 @@ public final class TransferPage {
 
     /** Of keys and records. */
     public long bytes() {
-        return bytes;
+        return pager.bytes();
     }
 
     /** Bytes of one key and its record. */
@@ -132,6 +118,6 @@ public final class TransferPage {
 
     /** The key to go on behind; null when this was the last page. */
     byte @Nullable [] last() {
-        return last;
+        return pager.last();
     }
 }
