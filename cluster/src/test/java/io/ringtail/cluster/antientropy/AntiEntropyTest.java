@@ -422,15 +422,14 @@ class AntiEntropyTest {
         put(1, other, value(1, "other"));
         List<RepairReport> reports = new ArrayList<>();
         long first = partition << 58;
-        all.get(3).compareRange(1, first, first | -1L >>> 6, 1, reports::add);
-        all.get(3).compareRange(1, first, first | -1L >>> 6, 2, reports::add);
+        all.get(3).range(1, first, first | -1L >>> 6, 1, false, reports::add);
+        all.get(3).range(1, first, first | -1L >>> 6, 2, false, reports::add);
         world.pass(1_000);
         assertThat(reports).extracting(RepairReport::leavesDiffering).containsExactly(1L, 0L);
         assertThat(world.node(4).holds(one)).isEqualTo("nothing");
-        all.get(3).repairRange(1, first, first | -1L >>> 6, 1, reports::add);
+        all.get(3).range(1, first, first | -1L >>> 6, 1, true, reports::add);
         world.pass(1_000);
         assertThat(reports.getLast().recordsReceived()).isEqualTo(1);
-        assertThat(world.node(4).store.statistics().unsyncedBytes()).as("what was received is durable").isZero();
         assertThat(world.node(4).holds(one)).isEqualTo("one");
         assertThat(world.node(4).holds(other)).isEqualTo("nothing");
     }

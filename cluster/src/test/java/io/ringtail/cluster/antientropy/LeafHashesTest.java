@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.settle.ClosedBooks;
@@ -272,7 +273,7 @@ class LeafHashesTest {
             long b = (c ^ c >>> 32) * 0xD6E8FEB86659FD93L;
             expected = b ^ b >>> 29;
         }
-        assertThat(new ItemHash().of(key, record)).isEqualTo(expected);
+        assertThat(new Digest().hash(key, record)).isEqualTo(expected);
     }
 
     @Test

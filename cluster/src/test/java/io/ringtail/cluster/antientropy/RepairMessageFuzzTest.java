@@ -205,7 +205,7 @@ class RepairMessageFuzzTest {
             random.nextBytes(senseless);
             senseless[0] = (byte) random.nextInt(3);
             List<RepairReport> reports = new ArrayList<>();
-            asking.repairRange(2, 0, -1, 1, reports::add);
+            asking.range(2, 0, -1, 1, true, reports::add);
             world.pass(random.nextInt(5));
             world.node(2).nextAnswer = senseless;
             world.pass(120_000);
@@ -213,7 +213,7 @@ class RepairMessageFuzzTest {
         }
         List<RepairReport> reports = new ArrayList<>();
         world.node(2).nextAnswer = null;
-        asking.repairRange(2, 0, -1, 1, reports::add);
+        asking.range(2, 0, -1, 1, true, reports::add);
         world.pass(1_000);
         assertThat(reports).singleElement().matches(RepairReport::isWhole);
         assertThat(world.node(1).holds(key("k299"))).isEqualTo("v");

@@ -16,6 +16,7 @@ import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.lock.SlotLocks;
+import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -376,7 +377,7 @@ public final class QuorumWorld implements AutoCloseable {
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
-            replica = new Replica(data, this, clock, this, this, this::beginTurn);
+            replica = new Replica(data, this, clock, this, MemoryBudget.UNLIMITED, this, this::beginTurn);
             relay = new Relay(id, replica, calls, this::isReachable, QuorumOptions.DEFAULT.writeTimeoutMillis(), this::beginTurn);
             Leaders leaders = new Leaders(leadership,
                     new Leaders.Around(

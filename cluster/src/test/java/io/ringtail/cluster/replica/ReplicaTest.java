@@ -30,7 +30,7 @@ class ReplicaTest {
     private final QuorumWorld.Node node = world.node(1);
     private final List<byte[]> answers = new ArrayList<>();
     private final Replica replica =
-            new Replica(node.data, node, node.clock, node, node, () -> {});
+            new Replica(node.data, node, node.clock, node, MemoryBudget.UNLIMITED, node, () -> {});
     private final ReplyPath path = new ReplyPath() {
         @Override
         public long memberId() {

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.message;
 
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -170,6 +171,14 @@ public final class Digest {
         hash = mix(hash, actor);
         hash = mix(hash, expiryHlc);
         return mix(hash, expiryActor);
+    }
+
+    /**
+     * The hash of a key and of the versions held of it, which this digest is set to. Two members that hold the same
+     * versions get the same, and the value is not looked at.
+     */
+    public long hash(Key key, Record record) {
+        return set(record).hash(key.filterHash());
     }
 
     /** One round of a multiplicative hash: odd factors lose nothing, the shifts bring the upper half down. */

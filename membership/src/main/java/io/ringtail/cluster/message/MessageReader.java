@@ -27,10 +27,7 @@ public final class MessageReader {
 
     /** Starts on the message {@code source[offset, offset + size)} and reads its type. */
     public MessageType begin(byte[] source, int offset, int size) {
-        bytes = source;
-        at = offset;
-        end = offset + size;
-        int code = readByte();
+        int code = wrap(source, offset, size).readByte();
         MessageType type = MessageType.of(code);
         if (type == null) {
             throw new MalformedMessageException("message of unknown type " + code);

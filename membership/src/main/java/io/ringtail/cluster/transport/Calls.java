@@ -6,6 +6,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,7 @@ public final class Calls {
      */
     private static final long MEBIBYTE_MILLIS = 100;
     private static final int ID_OFFSET = 1;
-    private static final int HEADER_SIZE = 9;
+    public static final int HEADER_SIZE = 9;
     private static final int SPARSE = 16;
 
     /** Told how a request ended. Called on the loop, never from within {@link #send}. */
@@ -49,19 +50,7 @@ public final class Calls {
         }
     }
 
-    private static final class Pending {
-        final long id;
-        final long memberId;
-        final long deadlineNanos;
-        final Callback callback;
-
-        Pending(long id, long memberId, long deadlineNanos, Callback callback) {
-            this.id = id;
-            this.memberId = memberId;
-            this.deadlineNanos = deadlineNanos;
-            this.callback = callback;
-        }
-    }
+    private record Pending(long id, long memberId, long deadlineNanos, Callback callback) {}
 
     private final Transport transport;
     private final Loop loop;
@@ -113,6 +102,30 @@ public final class Calls {
         }
         await(nextId++, memberId, timeoutMillis + (request.size() >> 20) * MEBIBYTE_MILLIS, callback);
         return true;
+    }
+
+    /**
+     * {@link #send} for a caller that needs no {@link Callback} of its own.
+     *
+     * @param failed told whether the time was up
+     */
+    public boolean ask(
+            long memberId,
+            MessageWriter request,
+            long timeoutMillis,
+            Consumer<MessageReader> replied,
+            Consumer<Boolean> failed) {
+        return send(memberId, request, timeoutMillis, new Callback() {
+            @Override
+            public void replied(long from, MessageType type, MessageReader body) {
+                replied.accept(body);
+            }
+
+            @Override
+            public void failed(long from, boolean timedOut) {
+                failed.accept(timedOut);
+            }
+        });
     }
 
     /**

@@ -5,6 +5,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread that runs one thing at a time, with timers: an event loop, or the one thread of a simulation. Safe for
@@ -26,6 +29,14 @@ public interface Loop extends Executor {
      * already.
      */
     boolean offload(Runnable blocking);
+
+    /** The same for a task with a result, which {@code then} gets on the loop. */
+    default <T extends @Nullable Object> boolean offload(Supplier<T> blocking, Consumer<T> then) {
+        return offload(() -> {
+            T result = blocking.get();
+            execute(() -> then.accept(result));
+        });
+    }
 
     /** As {@link #offload}, for short work that many clients wait for. It does not queue behind scans and repairs. */
     default boolean offloadUrgent(Runnable blocking) {

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.antientropy;
 
+import io.ringtail.cluster.antientropy.RangeRepair.Surroundings;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replica.ReplicaClock;
 import io.ringtail.cluster.ring.Ring;
@@ -64,27 +65,21 @@ public final class AntiEntropy {
 
     private final long selfId;
     private final Store store;
-    private final RingView ringView;
-    private final ReplicaClock clock;
     private final RandomGenerator random;
     private final Books books;
     private final boolean trustsAnyCycle;
     private final RepairCounters counters = new RepairCounters();
-    private final LeafHashes leaves;
-    private final RangeReader reader;
-    private final RepairedData data;
+    private final LocalReplica here;
     private final AtomicInteger asked = new AtomicInteger();
     private volatile RepairOptions options;
     private volatile boolean stopped;
     private volatile EqualSlots equalSlots = EqualSlots.NONE;
     private int cycles;
-    private volatile @Nullable Started started;
+    /** Shuffles the jobs of a cycle. Confined to the loop. */
+    private final Random order = new Random(0);
+    private volatile @Nullable Surroundings started;
     /** By how many intervals there have been cycles; only those by the last go on. Confined to the loop. */
     private int intervals;
-
-    /** What there is from {@link #start} on; its parts are confined to the loop. */
-    private record Started(
-            Loop loop, LongPredicate isReachable, RangeRepair.Surroundings around, TokenBucket rate, Random order) {}
 
     /**
      * @param ring as it is before there is one
@@ -105,40 +100,35 @@ public final class AntiEntropy {
         this.selfId = selfId;
         this.trustsAnyCycle = flaws.contains(Flaw.WHOLE_WITHOUT_ALL);
         this.store = store;
-        this.ringView = ringView;
-        this.clock = clock;
         this.random = random;
         this.options = options;
         this.books = books;
-        this.leaves = new LeafHashes(store, times, options.leafBits(), ring, monotonic::nanoTime, monotonic::runUnhurried, flaws);
-        this.reader = new RangeReader(store, times, leaves);
-        this.data = new RepairedData(store, times, ringView, clock, flaws);
+        LeafHashes leaves = new LeafHashes(
+                store, times, options.leafBits(), ring, monotonic::nanoTime, monotonic::runUnhurried, flaws);
+        RepairedData data = new RepairedData(store, times, ringView, clock, flaws);
+        this.here = new LocalReplica(ringView, clock, leaves, new RangeReader(store, times, leaves), data);
     }
 
     /** Answers other members on one loop. */
     public RepairServer server(Loop loop, Runnable beginTurn) {
-        return new RepairServer(
-                new RepairServer.Shared(ringView, clock, leaves, reader, data, counters), loop, beginTurn);
+        return new RepairServer(here, counters, loop, beginTurn);
     }
 
     /** Begins the first cycle, some time within an interval. */
     public void start(Carrier carrier) {
         Loop loop = carrier.loop;
         TokenBucket rate = new TokenBucket(options.bytesPerSecond(), BURST_MILLIS, RangeReader.BATCH_BYTES, loop.nanoTime());
-        RangeRepair.Surroundings around = new RangeRepair.Surroundings(
+        Surroundings begun = new Surroundings(
                 loop,
                 carrier.calls,
-                ringView,
-                clock,
-                leaves,
-                reader,
-                data,
+                carrier.isReachable,
+                here,
                 rate,
                 () -> carrier.isCongested.getAsBoolean() || store.throttleNanos() > 0,
                 () -> stopped,
                 counters);
         // Drawn here: on the control loop, which the random numbers are confined to.
-        Started begun = new Started(loop, carrier.isReachable, around, rate, new Random(random.nextLong()));
+        order.setSeed(random.nextLong());
         started = begun;
         long first = Math.min(random.nextLong(options.intervalMillis() + 1), FIRST_MILLIS_MAX);
         loop.execute(() -> beginCycles(begun, first));
@@ -150,8 +140,7 @@ public final class AntiEntropy {
      * @param isReelected whether all leaders of a partition were elected after this node's start
      */
     public void catchUp(CatchUp catchUp, IntPredicate isReelected) {
-        Started begun = Objects.requireNonNull(started);
-        catchUp.start(begun.around, begun.isReachable, isReelected);
+        catchUp.start(Objects.requireNonNull(started), isReelected);
     }
 
     /** Has most cycles leave out what is known to be equal. */
@@ -167,18 +156,18 @@ public final class AntiEntropy {
     /** What was held in some ranges may have been dropped. For any thread. */
     public void discarded(TokenRanges ranges) {
         for (int i = 0; i < ranges.count(); i++) {
-            leaves.mark(ranges.first(i), ranges.last(i));
+            here.leaves().mark(ranges.first(i), ranges.last(i));
         }
     }
 
     /** Partitions are settled through other times than before. */
     public void timesChanged() {
-        leaves.timesChanged();
+        here.leaves().timesChanged();
     }
 
     /** Another ring has been adopted. */
     public void ringChanged(Ring ring) {
-        leaves.ring(ring);
+        here.leaves().ring(ring);
     }
 
     /**
@@ -188,10 +177,10 @@ public final class AntiEntropy {
     public void pace(long bytesPerSecond, long intervalMillis) {
         boolean isOtherInterval = intervalMillis != options.intervalMillis();
         options = options.withPace(bytesPerSecond, intervalMillis);
-        Started begun = started;
+        Surroundings begun = started;
         if (begun != null) {
-            begun.loop.execute(() -> {
-                begun.rate.bytesPerSecond(bytesPerSecond, begun.loop.nanoTime());
+            begun.loop().execute(() -> {
+                begun.rate().bytesPerSecond(bytesPerSecond, begun.loop().nanoTime());
                 if (isOtherInterval) {
                     beginCycles(begun, 0);
                 }
@@ -205,63 +194,63 @@ public final class AntiEntropy {
 
     /** Leaves that were written to since they were hashed, or that never have been. */
     public int dirtyLeaves() {
-        return leaves.dirtyCount();
+        return here.leaves().dirtyCount();
     }
 
     public long keysHashed() {
-        return leaves.keysHashed();
+        return here.leaves().keysHashed();
     }
 
     // ---- the cycle
 
     /** Ends the cycles by another interval, unheard, and begins those by the one of now, if there is any. */
-    private void beginCycles(Started begun, long firstMillis) {
+    private void beginCycles(Surroundings begun, long firstMillis) {
         int number = ++intervals;
         long interval = options.intervalMillis();
         if (interval > 0) {
-            RangeRepair.Surroundings around = begun.around.endingWhen(() -> stopped || intervals != number);
-            begun.loop.schedule(() -> cycle(begun, around, interval), firstMillis);
+            Surroundings around = begun.endingWhen(() -> stopped || intervals != number);
+            begun.loop().schedule(() -> cycle(around, interval), firstMillis);
         }
     }
 
-    private void cycle(Started begun, RangeRepair.Surroundings around, long interval) {
+    private void cycle(Surroundings around, long interval) {
         if (around.isStopped().getAsBoolean()) {
             return;
         }
-        Ring ring = ringView.ring();
+        Ring ring = here.ringView().ring();
         // Before anything is compared: what is closed by now is on some replica, or never will be.
         long closed = books.closedByAll(ring.epoch());
         List<RepairJobs.Job> jobs = new ArrayList<>(RepairJobs.of(ring, selfId));
         if (jobs.isEmpty()) {
             // Nobody else keeps what this node does.
             books.whole(ring.epoch(), closed);
-            begun.loop.schedule(() -> cycle(begun, around, interval), Math.min(interval, IDLE_MILLIS));
+            around.loop().schedule(() -> cycle(around, interval), Math.min(interval, IDLE_MILLIS));
             return;
         }
-        Collections.shuffle(jobs, begun.order);
-        long beganNanos = begun.loop.nanoTime();
+        Collections.shuffle(jobs, order);
+        long beganNanos = around.loop().nanoTime();
         long pauseMillis = Math.max(1, interval / jobs.size());
-        new RepairRound(around, begun.isReachable, ring, jobs, pauseMillis, report -> {
+        new RepairRound(around, ring, jobs, pauseMillis, report -> {
                     if (report.isWhole() || trustsAnyCycle) {
-                        counters.cycleEnded(clock.nowMillis());
-                        becomeWhole(begun, ring.epoch(), closed);
+                        counters.cycleEnded(here.clock().nowMillis());
+                        becomeWhole(around, ring.epoch(), closed);
                     }
-                    long tookMillis = (begun.loop.nanoTime() - beganNanos) / 1_000_000;
-                    begun.loop.schedule(() -> cycle(begun, around, interval), Math.max(pauseMillis, interval - tookMillis));
+                    long tookMillis = (around.loop().nanoTime() - beganNanos) / 1_000_000;
+                    around.loop().schedule(() -> cycle(around, interval), Math.max(pauseMillis, interval - tookMillis));
                 })
                 .skipping(++cycles % CYCLES_BETWEEN_WHOLE == 0 ? EqualSlots.NONE : equalSlots)
                 .next();
     }
 
     /** Everything was compared with everybody: once it is durable here, this node says so. */
-    private void becomeWhole(Started begun, long epoch, long closed) {
+    private void becomeWhole(Surroundings begun, long epoch, long closed) {
         if (closed == 0) {
             return;
         }
         // When there is no room for it the next cycle is as good.
-        boolean ignored = begun.loop.offload(() -> {
+        boolean ignored = begun.loop().offload(() -> {
             try {
-                data.sync();
+                here.data().sync();
             } catch (IOException e) {
                 // The store has told its listener why, whichever of writing and syncing failed. The next cycle is
                 // another try.
@@ -278,19 +267,20 @@ public final class AntiEntropy {
     }
 
     /** Runs something on the loop, unless too much is under way already. */
-    private void ask(RepairListener listener, Consumer<Started> what) {
-        Started begun = started;
+    private void ask(RepairListener listener, Consumer<Surroundings> what) {
+        Surroundings begun = started;
         if (begun == null || stopped) {
             listener.ended(failed("the node is not running"));
         } else if (asked.incrementAndGet() > ASKED_MAX) {
             asked.decrementAndGet();
             listener.ended(failed("too many repairs are under way"));
         } else {
-            begun.loop.execute(() -> what.accept(begun));
+            begun.loop().execute(() -> what.accept(begun));
         }
     }
 
-    private RepairListener counted(RepairListener listener) {
+    /** The listener of something that was asked for, which stops counting as under way at its end. */
+    private RepairListener counted(RepairListener listener, Runnable whenWhole) {
         return new RepairListener() {
             @Override
             public void progress(RepairReport report) {
@@ -304,6 +294,9 @@ public final class AntiEntropy {
 
             @Override
             public void ended(RepairReport report) {
+                if (report.isWhole()) {
+                    whenWhole.run();
+                }
                 asked.decrementAndGet();
                 listener.ended(report);
             }
@@ -313,54 +306,16 @@ public final class AntiEntropy {
     /** Compares with all other replicas, at once, all that this node has of a partition; of -1: of all partitions. */
     public void repair(int partition, RepairListener listener) {
         ask(listener, begun -> {
-            Ring ring = ringView.ring();
+            Ring ring = here.ringView().ring();
             long closed = books.closedByAll(ring.epoch());
             List<RepairJobs.Job> jobs =
                     partition < 0 ? RepairJobs.of(ring, selfId) : RepairJobs.of(ring, selfId, partition);
-            RepairListener counted = counted(listener);
-            new RepairRound(begun.around, begun.isReachable, ring, jobs, 0, partition >= 0 ? counted : new RepairListener() {
-                        @Override
-                        public void progress(RepairReport report) {
-                            counted.progress(report);
-                        }
-
-                        @Override
-                        public void ended(RepairReport report) {
-                            if (report.isWhole()) {
-                                becomeWhole(begun, ring.epoch(), closed);
-                            }
-                            counted.ended(report);
-                        }
-                    })
-                    .next();
-        });
-    }
-
-    /**
-     * Makes what this node and a member hold in a range the same: each is given what the other has more of. Nothing is
-     * asked of the ring but that it stays the same: either may, but need not be a replica of the range.
-     *
-     * <p>When the listener is told of the end, what this node was given is durable, whatever the policy; what it has
-     * sent is as durable as the member's policy asks for.
-     *
-     * @param fromToken inclusive, as is {@code throughToken}; both unsigned
-     * @param share only keys of a share, as {@code KeyClasses} says; 1 is all
-     */
-    public void repairRange(long memberId, long fromToken, long throughToken, int share, RepairListener listener) {
-        range(memberId, fromToken, throughToken, share, true, new RepairListener() {
-            @Override
-            public void progress(RepairReport report) {
-                listener.progress(report);
-            }
-
-            @Override
-            public void ended(RepairReport report) {
-                if (report.isWhole()) {
-                    syncThenTell(report, listener);
-                } else {
-                    listener.ended(report);
+            RepairListener counted = counted(listener, () -> {
+                if (partition < 0) {
+                    becomeWhole(begun, ring.epoch(), closed);
                 }
-            }
+            });
+            new RepairRound(begun, ring, jobs, 0, counted).next();
         });
     }
 
@@ -370,32 +325,10 @@ public final class AntiEntropy {
      * @param told whether that has been done for all of them; not from within this call
      */
     public void repairSlots(long memberId, Ring ring, BitSet slots, Consumer<Boolean> told) {
-        Started begun = Objects.requireNonNull(started);
+        Surroundings begun = Objects.requireNonNull(started);
         List<RepairJobs.Job> jobs = RepairJobs.ofSlots(ring, selfId, memberId, slots);
         RepairListener listener = report -> told.accept(!jobs.isEmpty() && report.isWhole());
-        begun.loop.execute(new RepairRound(begun.around, begun.isReachable, ring, jobs, 0, listener)::next);
-    }
-
-    private void syncThenTell(RepairReport report, RepairListener listener) {
-        Started begun = Objects.requireNonNull(started);
-        boolean taken = begun.loop.offload(() -> {
-            RepairReport synced = report;
-            try {
-                data.sync();
-            } catch (IOException e) {
-                synced = report.failedBecause("what was received could not be synced: " + e.getMessage());
-            }
-            RepairReport told = synced;
-            begun.loop.execute(() -> listener.ended(told));
-        });
-        if (!taken) {
-            listener.ended(report.failedBecause("too many requests wait for this node's disk"));
-        }
-    }
-
-    /** Compares without changing anything: {@link RepairReport#leavesDiffering} is 0 when both hold the same. */
-    public void compareRange(long memberId, long fromToken, long throughToken, int share, RepairListener listener) {
-        range(memberId, fromToken, throughToken, share, false, listener);
+        begun.loop().execute(new RepairRound(begun, ring, jobs, 0, listener)::next);
     }
 
     /**
@@ -405,14 +338,11 @@ public final class AntiEntropy {
      * @param told on the loop, once and not from within; null when it cannot be told
      */
     public void differing(long memberId, int partition, Consumer<@Nullable TokenRanges> told) {
-        Started begun = started;
-        if (begun == null) {
-            throw new IllegalStateException("not started");
-        }
-        begun.loop.execute(() -> {
-            TreeNode whole = TreeNode.ofPartition(ringView.ring(), partition);
+        Surroundings begun = Objects.requireNonNull(started, "not started");
+        begun.loop().execute(() -> {
+            TreeNode whole = TreeNode.ofPartition(here.ringView().ring(), partition);
             TokenRanges.Builder differing = new TokenRanges.Builder();
-            new RangeRepair(begun.around.unlimited(), memberId, List.of(whole), KeyClasses.ALL, false, new RepairListener() {
+            new RangeRepair(begun.unlimited(), memberId, List.of(whole), KeyClasses.ALL, false, new RepairListener() {
                         @Override
                         public void ended(RepairReport report) {
                             told.accept(report.isWhole() ? differing.build() : null);
@@ -427,10 +357,18 @@ public final class AntiEntropy {
         });
     }
 
-    private void range(
-            long memberId, long fromToken, long throughToken, int share, boolean mends, RepairListener listener) {
+    /**
+     * Compares what this node and a member hold in a range. Either may, but need not be a replica of the range.
+     *
+     * @param fromToken inclusive, as is {@code throughToken}; both unsigned
+     * @param share only keys of a share, as {@link KeyClasses} says
+     * @param mends whether each is given what the other has more of; if not, {@link RepairReport#leavesDiffering} is 0
+     *     when both hold the same
+     */
+    void range(long memberId, long fromToken, long throughToken, int share, boolean mends, RepairListener listener) {
         List<TreeNode> nodes = TreeNode.covering(fromToken, throughToken);
-        ask(listener, begun -> new RangeRepair(begun.around, memberId, nodes, share, mends, counted(listener)).start());
+        RepairListener counted = counted(listener, () -> {});
+        ask(listener, begun -> new RangeRepair(begun, memberId, nodes, share, mends, counted).start());
     }
 
     /** How a member's part of a partition compares with this node's. */
@@ -443,7 +381,7 @@ public final class AntiEntropy {
 
     /** Compares a partition with all other replicas, without changing anything. Told on the loop. */
     public void compare(int partition, Consumer<Comparisons> listener) {
-        Ring ring = ringView.ring();
+        Ring ring = here.ringView().ring();
         List<RepairJobs.Job> jobs = RepairJobs.of(ring, selfId, partition);
         compareNext(ring, partition, jobs, new ArrayList<>(), listener);
     }
@@ -451,11 +389,11 @@ public final class AntiEntropy {
     private void compareNext(
             Ring ring, int partition, List<RepairJobs.Job> jobs, List<Comparison> known, Consumer<Comparisons> listener) {
         if (known.size() == jobs.size()) {
-            listener.accept(new Comparisons(leaves.hash(TreeNode.ofPartition(ring, partition), KeyClasses.ALL), known));
+            listener.accept(new Comparisons(here.leaves().hash(TreeNode.ofPartition(ring, partition), KeyClasses.ALL), known));
             return;
         }
         RepairJobs.Job job = jobs.get(known.size());
-        compareRange(job.memberId(), ring.firstToken(partition), ring.lastToken(partition), job.share(), report -> {
+        range(job.memberId(), ring.firstToken(partition), ring.lastToken(partition), job.share(), false, report -> {
             String failure = report.failure();
             known.add(new Comparison(
                     job.memberId(), failure == null, report.leavesDiffering() == 0, failure == null ? "" : failure));

@@ -42,7 +42,7 @@ public final class CatchUp {
     private int nextPartition;
 
     /** What it works with, from {@link #start} on. */
-    private record Means(RangeRepair.Surroundings around, LongPredicate isReachable, IntPredicate isReelected) {}
+    private record Means(RangeRepair.Surroundings around, IntPredicate isReelected) {}
 
     public CatchUp(long selfId, Store store, Amnesia amnesia, StoreListener listener) {
         this.selfId = selfId;
@@ -65,9 +65,9 @@ public final class CatchUp {
                         .count();
     }
 
-    void start(RangeRepair.Surroundings around, LongPredicate isReachable, IntPredicate isReelected) {
+    void start(RangeRepair.Surroundings around, IntPredicate isReelected) {
         if (!amnesia.isNone()) {
-            around.loop().execute(() -> look(new Means(around, isReachable, isReelected)));
+            around.loop().execute(() -> look(new Means(around, isReelected)));
         }
     }
 
@@ -75,7 +75,7 @@ public final class CatchUp {
         if (means.around.isStopped().getAsBoolean() || amnesia.isNone()) {
             return;
         }
-        Ring ring = means.around.ringView().ring();
+        Ring ring = means.around.here().ringView().ring();
         List<Integer> ready = new ArrayList<>();
         List<RepairJobs.Job> jobs = new ArrayList<>();
         int count = ring.topology().partitions();
@@ -91,7 +91,7 @@ public final class CatchUp {
             means.around.loop().schedule(() -> look(means), LOOK_MILLIS);
             return;
         }
-        new RepairRound(means.around, means.isReachable, ring, RepairJobs.joined(jobs), 0, report -> {
+        new RepairRound(means.around, ring, RepairJobs.joined(jobs), 0, report -> {
                     if (report.isWhole()) {
                         // The other replicas have the same ring, so this node was given nothing of the other
                         // partitions.
@@ -114,10 +114,11 @@ public final class CatchUp {
                 || !means.isReelected.test(partition)) {
             return null;
         }
+        LongPredicate isReachable = means.around.isReachable();
         List<RepairJobs.Job> jobs = new ArrayList<>(RepairJobs.of(ring, selfId, partition));
-        jobs.removeIf(job -> !means.isReachable.test(job.memberId())
+        jobs.removeIf(job -> !isReachable.test(job.memberId())
                 && ring.topology().transition().isLeaving(job.memberId()));
-        return jobs.stream().allMatch(job -> means.isReachable.test(job.memberId())) ? jobs : null;
+        return jobs.stream().allMatch(job -> isReachable.test(job.memberId())) ? jobs : null;
     }
 
     private void syncAndEnd(Means means, Ring ring, List<Integer> partitions) {
@@ -125,7 +126,7 @@ public final class CatchUp {
         Loop loop = means.around.loop();
         boolean isTaken = loop.offload(() -> {
             try {
-                means.around.data().sync();
+                means.around.here().data().sync();
                 if (left.isNone()) {
                     store.noteCaughtUp();
                 }

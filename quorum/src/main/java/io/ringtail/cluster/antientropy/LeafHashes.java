@@ -1,6 +1,7 @@
 package io.ringtail.cluster.antientropy;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.settle.Forgotten;
 import io.ringtail.cluster.settle.SettledTimes;
@@ -318,7 +319,7 @@ final class LeafHashes {
             long[] ofLeaf = new long[of.classes.count()];
             long forgets = SettledTimes.NEVER;
             Forgotten forgotten = new Forgotten(store, times);
-            ItemHash item = new ItemHash();
+            Digest digest = new Digest();
             try (RecordCursor cursor = store.session().scanVersions(firstToken(run.firstLeaf()), lastToken(run.lastLeaf()))) {
                 while (cursor.next()) {
                     int leaf = leafOf(cursor.key().token());
@@ -331,7 +332,7 @@ final class LeafHashes {
                     }
                     long forgottenThrough = forgotten.through(cursor.key(), cursor.record());
                     if (!settled.isForgotten(cursor.key().token(), forgottenThrough)) {
-                        ofLeaf[of.classes.classOf(cursor.key())] += item.of(cursor.key(), cursor.record());
+                        ofLeaf[of.classes.classOf(cursor.key())] += digest.hash(cursor.key(), cursor.record());
                         forgets = Long.compareUnsigned(forgottenThrough, forgets) < 0 ? forgottenThrough : forgets;
                     }
                     keys++;

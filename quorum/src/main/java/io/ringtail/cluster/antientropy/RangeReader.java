@@ -108,7 +108,7 @@ final class RangeReader {
      */
     int hashBelow(TreeNode node, int bits, int share, long[] hashes) {
         Arrays.fill(hashes, 0);
-        ItemHash item = new ItemHash();
+        Digest digest = new Digest();
         int keys = 0;
         int shift = Long.SIZE - node.depth() - bits;
         Forgotten forgotten = forgotten();
@@ -116,7 +116,7 @@ final class RangeReader {
             while (cursor.next()) {
                 if (isCompared(cursor, share, forgotten)) {
                     long within = cursor.key().token() - node.firstToken();
-                    hashes[bits == 0 ? 0 : (int) (within >>> shift)] += item.of(cursor.key(), cursor.record());
+                    hashes[bits == 0 ? 0 : (int) (within >>> shift)] += digest.hash(cursor.key(), cursor.record());
                     keys++;
                 }
             }

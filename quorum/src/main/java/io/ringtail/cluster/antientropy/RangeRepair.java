@@ -9,10 +9,9 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ReplyStatus;
-import io.ringtail.cluster.replica.ReplicaClock;
+import io.ringtail.cluster.replica.Refusal;
+import io.ringtail.cluster.replica.ReplicaFormat.Hider;
 import io.ringtail.cluster.replica.ReplicaFormat;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.TokenBucket;
@@ -26,7 +25,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,18 +67,15 @@ final class RangeRepair {
     record Surroundings(
             Loop loop,
             Calls calls,
-            RingView ringView,
-            ReplicaClock clock,
-            LeafHashes leaves,
-            RangeReader reader,
-            RepairedData data,
+            LongPredicate isReachable,
+            LocalReplica here,
             TokenBucket rate,
             BooleanSupplier isBusy,
             BooleanSupplier isStopped,
             RepairCounters counters) {
         /** The same for what is also over for other reasons than the node's end. */
         Surroundings endingWhen(BooleanSupplier isOver) {
-            return new Surroundings(loop, calls, ringView, clock, leaves, reader, data, rate, isBusy, isOver, counters);
+            return new Surroundings(loop, calls, isReachable, here, rate, isBusy, isOver, counters);
         }
 
         /**
@@ -85,14 +84,20 @@ final class RangeRepair {
          */
         Surroundings unlimited() {
             TokenBucket ample = new TokenBucket(1 << 30, 1, 0, loop.nanoTime());
-            return new Surroundings(loop, calls, ringView, clock, leaves, reader, data, ample, () -> false, isStopped, new RepairCounters());
+            return new Surroundings(
+                    loop, calls, isReachable, here, ample, () -> false, isStopped, new RepairCounters());
         }
     }
 
     /** Whose descendants are to be compared next. */
-    private record Pending(TreeNode node, int bits, boolean isRoot) {}
+    private record Pending(TreeNode node, int bits, boolean isRoot) {
+        Group group() {
+            return new Group(node, bits, new long[1 << bits]);
+        }
+    }
 
     private final Surroundings around;
+    private final LocalReplica here;
     private final Loop loop;
     private final long memberId;
     private final List<TreeNode> roots;
@@ -127,13 +132,14 @@ final class RangeRepair {
     RangeRepair(
             Surroundings around, long memberId, List<TreeNode> roots, int share, boolean mends, RepairListener listener) {
         this.around = around;
+        this.here = around.here;
         this.loop = around.loop;
         this.memberId = memberId;
         this.roots = List.copyOf(roots);
         this.share = share;
         this.mends = mends;
         this.listener = listener;
-        this.epoch = around.ringView.ring().epoch();
+        this.epoch = here.ringView().ring().epoch();
     }
 
     void start() {
@@ -158,7 +164,7 @@ final class RangeRepair {
      * above them.
      */
     private int bitsBelow(TreeNode node) {
-        int leafBits = around.leaves.leafBits();
+        int leafBits = here.leaves().leafBits();
         return node.depth() < leafBits ? Math.min(CompareMessage.MAX_BITS, leafBits - node.depth()) : CompareMessage.MAX_BITS;
     }
 
@@ -168,8 +174,8 @@ final class RangeRepair {
         if (ended || around.isStopped.getAsBoolean()) {
             return;
         }
-        if (around.ringView.ring().epoch() != epoch) {
-            fail("the topology has changed");
+        if (here.ringView().ring().epoch() != epoch) {
+            end("the topology has changed");
             return;
         }
         long waitMillis = around.rate.waitMillis(loop.nanoTime());
@@ -207,14 +213,10 @@ final class RangeRepair {
 
     private void retryLater(String why) {
         if (loop.nanoTime() - progressNanos > TimeUnit.MILLISECONDS.toNanos(STALLED_MILLIS)) {
-            fail(why);
+            end(why);
         } else {
             loop.schedule(this::step, RETRY_MILLIS);
         }
-    }
-
-    private void fail(String why) {
-        end(why);
     }
 
     private void end(@Nullable String failure) {
@@ -231,34 +233,30 @@ final class RangeRepair {
                 roots.size(), failure == null ? 0 : roots.size(), leavesDiffering, recordsSent, recordsReceived, bytes, failure);
     }
 
-    /** Something that may wait for the disk, and what to do on the loop with what came of it. */
+    /** Something that may wait for the disk. */
     private interface Blocking<T> {
         T run() throws IOException;
     }
 
-    private interface Then<T> {
-        void go(T result);
-    }
-
-    private <T> void offload(Blocking<T> blocking, Then<T> then) {
+    private <T> void offload(Blocking<T> blocking, Consumer<T> then) {
         boolean taken = loop.offload(() -> {
             T result;
             try {
                 result = blocking.run();
             } catch (IOException | UncheckedIOException e) {
-                loop.execute(() -> fail("this node cannot compare: " + e.getMessage()));
+                loop.execute(() -> end("this node cannot compare: " + e.getMessage()));
                 return;
             } catch (OutOfMemoryError e) {
-                loop.execute(() -> fail("this node has no memory for a comparison now"));
+                loop.execute(() -> end("this node has no memory for a comparison now"));
                 return;
             } catch (RuntimeException e) {
                 // The caller must learn of the end.
-                loop.execute(() -> fail("this node cannot compare: " + e));
+                loop.execute(() -> end("this node cannot compare: " + e));
                 throw e;
             }
             loop.execute(() -> {
                 if (!ended && !around.isStopped.getAsBoolean()) {
-                    then.go(result);
+                    then.accept(result);
                 }
             });
         });
@@ -267,56 +265,41 @@ final class RangeRepair {
         }
     }
 
-    /** Deals with what an answer carries behind its status. */
-    private interface Answered {
-        void go(MessageReader body);
-    }
-
     private void spend(int count) {
         bytes += count;
         around.rate.spend(count);
     }
 
     private MessageWriter begin(MessageWriter writer, MessageType type) {
-        return Calls.begin(writer, type).writeLong(epoch).writeLong(around.clock.nowHlc());
+        return Calls.begin(writer, type).writeLong(epoch).writeLong(here.clock().nowHlc());
     }
 
-    private void send(MessageWriter request, Answered answered) {
-        boolean sent = around.calls.send(memberId, request, CALL_TIMEOUT_MILLIS, new Calls.Callback() {
-            @Override
-            public void replied(long member, MessageType type, MessageReader body) {
-                if (ended) {
-                    return;
-                }
-                spend(body.remaining());
-                ReplyStatus status = ReplyStatus.of(body.readByte());
-                if (status == ReplyStatus.DONE) {
-                    answered.go(body);
-                    return;
-                }
-                long theirs = body.readLong();
-                String why = body.readText(1 << 16);
-                switch (status) {
-                    case STALE_EPOCH, BEHIND -> {
-                        around.ringView.heardOfEpoch(member, theirs);
-                        fail("the member goes by another topology");
-                    }
-                    case FROZEN -> fail("the topology is changing");
-                    case REFUSED -> retryLater(why);
-                    case CLOCK -> fail("the member takes nothing from a clock that is so far ahead");
-                    case DONE -> throw new AssertionError();
-                }
-            }
-
-            @Override
-            public void failed(long member, boolean timedOut) {
-                fail(timedOut ? "the member did not answer in time" : "the member cannot be reached");
-            }
-        });
-        if (sent) {
+    /** @param answered deals with what the answer carries behind its status */
+    private void send(MessageWriter request, Consumer<MessageReader> answered) {
+        Consumer<Boolean> failed =
+                timedOut -> end(timedOut ? "the member did not answer in time" : "the member cannot be reached");
+        if (around.calls.ask(memberId, request, CALL_TIMEOUT_MILLIS, body -> replied(body, answered), failed)) {
             spend(request.size());
         } else {
-            fail("the member cannot be reached");
+            failed.accept(false);
+        }
+    }
+
+    private void replied(MessageReader body, Consumer<MessageReader> answered) {
+        if (ended) {
+            return;
+        }
+        spend(body.remaining());
+        Refusal refusal = Refusal.read(memberId, body, here.ringView());
+        if (refusal == null) {
+            answered.accept(body);
+            return;
+        }
+        switch (refusal.status()) {
+            case STALE_EPOCH, BEHIND -> end("the member goes by another topology");
+            case FROZEN -> end("the topology is changing");
+            case CLOCK -> end("the member takes nothing from a clock that is so far ahead");
+            default -> retryLater(refusal.why());
         }
     }
 
@@ -346,7 +329,7 @@ final class RangeRepair {
      */
     private void awaitHashes(String why) {
         Pending next = pending.element();
-        int bits = Math.min(CompareMessage.MAX_BITS, around.leaves.leafBits() - next.node.depth());
+        int bits = Math.min(CompareMessage.MAX_BITS, here.leaves().leafBits() - next.node.depth());
         if (++unhashedInRow >= UNHASHED_MAX && mends && (groupsMax > 1 || bits > 0)) {
             if (groupsMax == 1) {
                 pending.pop();
@@ -369,29 +352,23 @@ final class RangeRepair {
     }
 
     private Question question(List<Pending> taken) {
-        List<Floor> floors = mends ? around.data.floors() : List.of();
+        List<Floor> floors = mends ? here.data().floors() : List.of();
         List<Group> groups = new ArrayList<>();
         List<TreeNode> few = new ArrayList<>();
-        int leafBits = around.leaves.leafBits();
-        if (!around.leaves.refresh(taken.stream().filter(each -> each.node.depth() + each.bits <= leafBits).map(Pending::node).toList())) {
+        if (!here.refresh(taken.stream().map(Pending::group))) {
             return new Question(false, floors, List.of(), List.of());
         }
         for (Pending each : taken) {
-            Group group = new Group(each.node, each.bits, new long[1 << each.bits]);
-            if (each.node.depth() + each.bits > leafBits) {
-                // No smaller range divides a collection, and each further level would read all of it again.
-                boolean isIndivisible = !each.isRoot && around.reader.holdsOneToken(each.node);
-                int keys = isIndivisible ? 0 : around.reader.hashBelow(each.node, each.bits, share, group.hashes());
-                if (!each.isRoot && keys <= LISTED_KEYS_MAX) {
-                    few.add(each.node);
-                    continue;
-                }
+            Group group = each.group();
+            boolean mayBeListed = !each.isRoot && !here.isKept(group);
+            // No smaller range divides a collection, and each further level would read all of it again.
+            boolean isIndivisible = mayBeListed && here.reader().holdsOneToken(each.node);
+            int keys = isIndivisible ? 0 : here.hash(group, share, group.hashes());
+            if (mayBeListed && keys <= LISTED_KEYS_MAX) {
+                few.add(each.node);
             } else {
-                for (int i = 0; i < group.hashes().length; i++) {
-                    group.hashes()[i] = around.leaves.hash(group.child(i), share);
-                }
+                groups.add(group);
             }
-            groups.add(group);
         }
         return new Question(true, floors, groups, few);
     }
@@ -428,15 +405,19 @@ final class RangeRepair {
     }
 
     private boolean raise(List<Floor> floors) throws IOException {
-        around.data.raise(floors, epoch);
+        here.data().raise(floors, epoch);
         return true;
     }
 
     private boolean isLater(List<Floor> theirs, List<Floor> own) {
         for (Floor floor : theirs) {
-            long here = own.stream().filter(each -> each.database() == floor.database()).mapToLong(Floor::hlc).findFirst().orElse(0);
+            long known = own.stream()
+                    .filter(each -> each.database() == floor.database())
+                    .mapToLong(Floor::hlc)
+                    .findFirst()
+                    .orElse(0);
             // One that is too far ahead is not taken, however often it is told.
-            if (Long.compareUnsigned(floor.hlc(), here) > 0 && !around.clock.isTooFarAhead(floor.hlc())) {
+            if (Long.compareUnsigned(floor.hlc(), known) > 0 && !here.clock().isTooFarAhead(floor.hlc())) {
                 return true;
             }
         }
@@ -454,19 +435,15 @@ final class RangeRepair {
         });
     }
 
-    /** Is given a node that differs, and whether either side holds nothing there. */
-    private interface Differing {
-        void take(TreeNode node, boolean oneIsEmpty);
-    }
-
-    private static void forEach(List<Group> groups, List<Difference> differences, Differing taker) {
+    /** @param taker is given each node that differs, and whether either side holds nothing there */
+    private static void forEach(List<Group> groups, List<Difference> differences, BiConsumer<TreeNode, Boolean> taker) {
         int next = 0;
         int before = 0;
         for (Group group : groups) {
             int count = group.hashes().length;
             for (; next < differences.size() && differences.get(next).index() < before + count; next++) {
                 int index = differences.get(next).index() - before;
-                taker.take(group.child(index), group.hashes()[index] == 0 || differences.get(next).isEmpty());
+                taker.accept(group.child(index), group.hashes()[index] == 0 || differences.get(next).isEmpty());
             }
             before += count;
         }
@@ -480,9 +457,9 @@ final class RangeRepair {
             ListedPage page = new ListedPage(wanted, body);
             offload(
                     () -> {
-                        page.compare(around.reader);
+                        page.compare(here.reader());
                         // Hashed again next time: if the hash of this range was wrong, it would differ for ever.
-                        around.leaves.mark(wanted.startToken(), wanted.throughToken());
+                        here.leaves().mark(wanted.startToken(), wanted.throughToken());
                         return page;
                     },
                     compared -> {
@@ -515,7 +492,7 @@ final class RangeRepair {
                 items.add(new Item(asked.get(i), body.readRecord(new Record()).detach()));
             }
             body.finish();
-            offload(() -> around.data.accept(items, epoch), taken -> {
+            offload(() -> here.data().accept(items, epoch), taken -> {
                 recordsReceived += taken.taken();
                 leftOut += taken.leftOut();
                 toFetch = new ArrayList<>(toFetch.subList(told, toFetch.size()));
@@ -530,11 +507,7 @@ final class RangeRepair {
      * @param keys how many of those to be sent it is about, records that are gone among them
      * @param items what is sent
      */
-    private record Batch(MessageWriter write, int keys, List<Item> items) {
-        int records() {
-            return items.size();
-        }
-    }
+    private record Batch(MessageWriter write, int keys, List<Item> items) {}
 
     private void prepareSend() {
         List<Key> keys = List.copyOf(toSend);
@@ -554,7 +527,7 @@ final class RangeRepair {
         Record record = new Record();
         int count = 0;
         List<Item> items = new ArrayList<>();
-        try (StoreSession session = around.reader.session()) {
+        try (StoreSession session = here.reader().session()) {
             while (count < keys.size() && write.size() < RangeReader.BATCH_BYTES) {
                 Key key = keys.get(count++);
                 if (!RangeReader.read(session, key, record).isEmpty()) {
@@ -572,24 +545,20 @@ final class RangeRepair {
      * what that replica has forgotten since. Then it goes here, too.
      */
     private void refused(Batch batch, MessageReader body) {
-        int refused = body.readInt();
-        if (refused < 0 || refused > batch.records()) {
-            throw new MalformedMessageException(refused + " refusals of " + batch.records() + " records");
-        }
+        Hider[] hiders = ReplicaFormat.readHiders(body, batch.items.size());
         List<Item> superseded = new ArrayList<>();
-        for (int i = 0; i < refused; i++) {
-            int index = body.readVarint(batch.records() - 1);
-            long hlc = body.readLong();
-            if (body.readLong() == StoreSession.FLOOR_ACTOR && hlc != ReplicaFormat.REFUSED_FOR_CLOCK) {
-                superseded.add(batch.items.get(index));
+        for (int i = 0; i < batch.items.size(); i++) {
+            Hider hider = hiders == null ? null : hiders[i];
+            if (hider == null) {
+                recordsSent++;
+            } else if (hider.actor() == StoreSession.FLOOR_ACTOR && hider.hlc() != ReplicaFormat.REFUSED_FOR_CLOCK) {
+                superseded.add(batch.items.get(i));
             }
         }
-        body.finish();
-        recordsSent += batch.records() - refused;
         if (superseded.isEmpty()) {
             sent(batch);
         } else {
-            offload(() -> around.data.supersede(superseded, epoch), unused -> sent(batch));
+            offload(() -> here.data().supersede(superseded, epoch), unused -> sent(batch));
         }
     }
 

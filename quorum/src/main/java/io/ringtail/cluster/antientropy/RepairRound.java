@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.LongPredicate;
 
 /**
  * A number of jobs, one after another, with a pause in between, each with whichever member it is with. What cannot be
@@ -14,7 +13,6 @@ import java.util.function.LongPredicate;
  */
 final class RepairRound {
     private final RangeRepair.Surroundings around;
-    private final LongPredicate isReachable;
     private final Ring ring;
     private final Deque<Job> jobs;
     private final long pauseMillis;
@@ -26,15 +24,8 @@ final class RepairRound {
      * @param ring that the jobs are of
      * @param pauseMillis between two jobs
      */
-    RepairRound(
-            RangeRepair.Surroundings around,
-            LongPredicate isReachable,
-            Ring ring,
-            List<Job> jobs,
-            long pauseMillis,
-            RepairListener listener) {
+    RepairRound(RangeRepair.Surroundings around, Ring ring, List<Job> jobs, long pauseMillis, RepairListener listener) {
         this.around = around;
-        this.isReachable = isReachable;
         this.ring = ring;
         this.jobs = new ArrayDeque<>(jobs);
         this.pauseMillis = pauseMillis;
@@ -52,12 +43,12 @@ final class RepairRound {
         if (around.isStopped().getAsBoolean()) {
             return;
         }
-        if (around.ringView().ring().epoch() != ring.epoch()) {
+        if (around.here().ringView().ring().epoch() != ring.epoch()) {
             jobs.forEach(job -> fail(job, "the topology has changed"));
             jobs.clear();
         }
         Job job = jobs.poll();
-        while (job != null && !isReachable.test(job.memberId())) {
+        while (job != null && !around.isReachable().test(job.memberId())) {
             fail(job, "a replica cannot be reached");
             job = jobs.poll();
         }

@@ -7,9 +7,8 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
-import io.ringtail.cluster.replica.ReplicaClock;
+import io.ringtail.cluster.replica.Refusal;
 import io.ringtail.cluster.replica.ReplicaReplies;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,26 +32,15 @@ import org.jspecify.annotations.Nullable;
 public final class RepairServer {
     private static final int SERVING_MAX = 4;
 
-    private final RingView ringView;
-    private final ReplicaClock clock;
-    private final LeafHashes leaves;
-    private final RangeReader reader;
-    private final RepairedData data;
+    private final LocalReplica here;
     private final RepairCounters counters;
     private final Loop loop;
     private final Runnable beginTurn;
     private int serving;
 
-    /** What all loops of a node share. */
-    record Shared(RingView ringView, ReplicaClock clock, LeafHashes leaves, RangeReader reader, RepairedData data, RepairCounters counters) {}
-
-    RepairServer(Shared shared, Loop loop, Runnable beginTurn) {
-        this.ringView = shared.ringView;
-        this.clock = shared.clock;
-        this.leaves = shared.leaves;
-        this.reader = shared.reader;
-        this.data = shared.data;
-        this.counters = shared.counters;
+    RepairServer(LocalReplica here, RepairCounters counters, Loop loop, Runnable beginTurn) {
+        this.here = here;
+        this.counters = counters;
         this.loop = loop;
         this.beginTurn = beginTurn;
     }
@@ -64,9 +53,9 @@ public final class RepairServer {
     /** Serves a request; false when it is of a type that is not anti-entropy's. {@code body} stands behind the type. */
     public boolean request(ReplyPath from, MessageType type, MessageReader body) {
         switch (type) {
-            case COMPARE -> compare(from, body);
-            case LIST -> list(from, body);
-            case FETCH -> fetch(from, body);
+            case COMPARE -> serve(from, MessageType.COMPARE_REPLY, body, epoch -> compare(body, epoch));
+            case LIST -> serve(from, MessageType.LIST_REPLY, body, _ -> list(body));
+            case FETCH -> serve(from, MessageType.FETCH_REPLY, body, _ -> fetch(body));
             default -> {
                 return false;
             }
@@ -74,120 +63,102 @@ public final class RepairServer {
         return true;
     }
 
-    private void compare(ReplyPath from, MessageReader body) {
-        long id = body.readLong();
-        long epoch = body.readLong();
-        long hlc = body.readLong();
+    private Work compare(MessageReader body, long epoch) {
         List<Floor> floors = CompareMessage.readFloors(body);
         int share = body.readByte();
         List<Group> groups = CompareMessage.readGroups(body);
-        body.finish();
-        serve(from, MessageType.COMPARE_REPLY, id, epoch, hlc, out -> {
-            data.raise(floors, epoch);
-            CompareMessage.writeFloors(out, data.floors());
-            List<Difference> differences = differences(groups, share);
-            out.writeBoolean(differences != null);
-            if (differences != null) {
-                CompareMessage.writeDifferences(out, differences);
+        return out -> {
+            here.data().raise(floors, epoch);
+            CompareMessage.writeFloors(out, here.data().floors());
+            boolean isReady = here.refresh(groups.stream());
+            out.writeBoolean(isReady);
+            if (isReady) {
+                CompareMessage.writeDifferences(out, differences(groups, share));
             }
-        });
+        };
     }
 
-    /** Which hashes differ from those here; null when not all can be told yet. */
-    private @Nullable List<Difference> differences(List<Group> groups, int share) {
+    /** Which hashes differ from those here. */
+    private List<Difference> differences(List<Group> groups, int share) {
         List<Difference> differences = new ArrayList<>();
         int index = 0;
-        int leafBits = leaves.leafBits();
-        if (!leaves.refresh(groups.stream().filter(group -> group.node().depth() + group.bits() <= leafBits).map(Group::node).toList())) {
-            return null;
-        }
         for (Group group : groups) {
-            long[] here = new long[1 << group.bits()];
-            if (group.node().depth() + group.bits() > leafBits) {
-                int ignored = reader.hashBelow(group.node(), group.bits(), share, here);
-            } else {
-                for (int i = 0; i < here.length; i++) {
-                    here[i] = leaves.hash(group.child(i), share);
+            long[] own = new long[1 << group.bits()];
+            int ignored = here.hash(group, share, own);
+            for (int i = 0; i < own.length; i++) {
+                if (own[i] != group.hashes()[i]) {
+                    differences.add(new Difference(index + i, own[i] == 0));
                 }
             }
-            for (int i = 0; i < here.length; i++) {
-                if (here[i] != group.hashes()[i]) {
-                    differences.add(new Difference(index + i, here[i] == 0));
-                }
-            }
-            index += here.length;
+            index += own.length;
         }
         return differences;
     }
 
-    private void list(ReplyPath from, MessageReader body) {
-        long id = body.readLong();
-        long epoch = body.readLong();
-        long hlc = body.readLong();
+    private Work list(MessageReader body) {
         RangeReader.Wanted wanted = RangeReader.Wanted.read(body);
-        body.finish();
-        serve(from, MessageType.LIST_REPLY, id, epoch, hlc, out -> {
+        return out -> {
             // It was found to differ: if that was for a hash that was no good it is not to be found again.
-            leaves.mark(wanted.startToken(), wanted.throughToken());
-            reader.list(wanted, out);
-        });
+            here.leaves().mark(wanted.startToken(), wanted.throughToken());
+            here.reader().list(wanted, out);
+        };
     }
 
-    private void fetch(ReplyPath from, MessageReader body) {
+    private Work fetch(MessageReader body) {
+        List<Key> keys = RangeReader.readKeys(body);
+        return out -> here.reader().fetch(keys, out);
+    }
+
+    /** @param reader reads the rest of a request of some epoch */
+    private void serve(ReplyPath from, MessageType type, MessageReader body, LongFunction<Work> reader) {
         long id = body.readLong();
         long epoch = body.readLong();
         long hlc = body.readLong();
-        List<Key> keys = RangeReader.readKeys(body);
+        Work work = reader.apply(epoch);
         body.finish();
-        serve(from, MessageType.FETCH_REPLY, id, epoch, hlc, out -> reader.fetch(keys, out));
-    }
-
-    private void serve(ReplyPath from, MessageType type, long id, long epoch, long hlc, Work work) {
         counters.served.increment();
-        ReplyStatus refusal = ReplicaReplies.refusalOfEpoch(ringView, from, epoch);
+        MessageWriter out = Calls.beginReply(new MessageWriter(), type, id);
+        ReplyStatus refusal = ReplicaReplies.refusalOfEpoch(here.ringView(), from, epoch);
         if (refusal != null) {
-            refuse(from, type, id, refusal, "");
+            send(from, out, new Refusal(refusal, ""));
             return;
         }
-        clock.observe(hlc);
-        boolean taken = serving < SERVING_MAX && loop.offload(() -> {
-            MessageWriter out = Calls.beginReply(new MessageWriter(), type, id);
-            String problem = null;
-            try {
-                work.answer(out.writeByte(ReplyStatus.DONE.ordinal()));
-            } catch (IOException | UncheckedIOException e) {
-                problem = "the replica cannot compare: " + e.getMessage();
-            } catch (OutOfMemoryError e) {
-                problem = "the replica has no memory for that now";
-            } catch (RuntimeException e) {
-                loop.execute(() -> {
-                    serving--;
-                    refuse(from, type, id, ReplyStatus.REFUSED, "the replica cannot compare: " + e);
-                });
-                throw e;
-            }
-            String failure = problem;
-            loop.execute(() -> {
-                serving--;
-                if (failure == null) {
-                    beginTurn.run();
-                    from.send(out.bytes(), 0, out.size());
-                } else {
-                    refuse(from, type, id, ReplyStatus.REFUSED, failure);
-                }
-            });
-        });
-        if (taken) {
+        here.clock().observe(hlc);
+        if (serving < SERVING_MAX && loop.offload(() -> answer(from, out, work))) {
             serving++;
         } else {
-            refuse(from, type, id, ReplyStatus.REFUSED, "too many comparisons wait for the disk");
+            send(from, out, new Refusal(ReplyStatus.REFUSED, "too many comparisons wait for the disk"));
         }
     }
 
-    private void refuse(ReplyPath from, MessageType type, long id, ReplyStatus status, String why) {
+    private void answer(ReplyPath from, MessageWriter out, Work work) {
+        try {
+            work.answer(out.writeByte(ReplyStatus.DONE.ordinal()));
+            served(from, out, null);
+        } catch (IOException | UncheckedIOException e) {
+            served(from, out, "the replica cannot compare: " + e.getMessage());
+        } catch (OutOfMemoryError e) {
+            served(from, out, "the replica has no memory for that now");
+        } catch (RuntimeException e) {
+            served(from, out, "the replica cannot compare: " + e);
+            throw e;
+        }
+    }
+
+    private void served(ReplyPath from, MessageWriter out, @Nullable String failure) {
+        loop.execute(() -> {
+            serving--;
+            send(from, out, failure == null ? null : new Refusal(ReplyStatus.REFUSED, failure));
+        });
+    }
+
+    /** @param refusal replaces all that stands behind the id of the answer; null for none */
+    private void send(ReplyPath from, MessageWriter out, @Nullable Refusal refusal) {
         beginTurn.run();
-        MessageWriter out = Calls.beginReply(new MessageWriter(), type, id);
-        out.writeByte(status.ordinal()).writeLong(ringView.ring().epoch()).writeText(why);
+        if (refusal != null) {
+            out.truncate(Calls.HEADER_SIZE);
+            refusal.write(out, here.ringView().ring().epoch());
+        }
         from.send(out.bytes(), 0, out.size());
     }
 }

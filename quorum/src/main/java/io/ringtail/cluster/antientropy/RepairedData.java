@@ -83,7 +83,7 @@ final class RepairedData {
             }
         }
         if (raised) {
-            append();
+            store.append();
         }
     }
 
@@ -130,7 +130,7 @@ final class RepairedData {
                 }
             }
         }
-        append();
+        store.append();
         return new Taken(taken, leftOut);
     }
 
@@ -165,17 +165,13 @@ final class RepairedData {
                 }
             }
         }
-        append();
+        store.append();
         return deleted;
-    }
-
-    private void append() throws IOException {
-        long ignored = store.append();
     }
 
     /** Makes all that was taken durable, whatever the policy. */
     void sync() throws IOException {
-        append();
+        store.append();
         store.awaitDurable();
     }
 }

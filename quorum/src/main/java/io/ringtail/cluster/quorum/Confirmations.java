@@ -8,6 +8,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.replica.Confirmer;
+import io.ringtail.cluster.replica.Refusal;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Requirement;
 import io.ringtail.cluster.ring.Ring;

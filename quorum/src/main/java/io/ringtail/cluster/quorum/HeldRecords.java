@@ -4,7 +4,8 @@ import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import java.io.IOException;
+import io.ringtail.engine.record.ValuePart;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,25 +43,12 @@ final class HeldRecords {
             reader.read(copied, held);
             return;
         }
-        boolean taken = loop.offload(() -> {
-            Record found = new Record();
-            boolean failed = false;
-            try {
-                data.readWaiting(copied, found);
-            } catch (IOException | OutOfMemoryError e) {
-                failed = true;
-            }
-            @Nullable Record read = failed ? null : found;
-            loop.execute(() -> {
-                outboxes.beginTurn();
-                reader.read(copied, read);
-            });
-        });
-        if (!taken) {
-            loop.execute(() -> {
-                outboxes.beginTurn();
-                reader.read(copied, null);
-            });
+        Consumer<@Nullable Record> later = found -> {
+            outboxes.beginTurn();
+            reader.read(copied, found);
+        };
+        if (!loop.offload(() -> data.tryReadWaiting(copied, ValuePart.ALL), later)) {
+            loop.execute(() -> later.accept(null));
         }
     }
 }

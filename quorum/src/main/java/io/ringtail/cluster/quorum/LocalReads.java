@@ -4,7 +4,6 @@ import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Answers a read from this node's own replica. A read of the disk leaves the loop. Confined to the loop. */
@@ -62,30 +61,19 @@ final class LocalReads {
         }
         Key copied = new Key().setEncoded(operation.key.bytes(), 0, operation.key.size());
         int attempt = operation.attempt;
-        boolean taken = node.loop().offload(() -> {
-            Record found = new Record();
-            boolean failed;
-            try {
-                node.data().readWaiting(copied, found, part);
-                failed = false;
-            } catch (IOException | OutOfMemoryError e) {
-                failed = true;
+        boolean taken = node.loop().offload(() -> node.data().tryReadWaiting(copied, part), found -> {
+            if (operation.attempt != attempt) {
+                return;
             }
-            boolean unreadable = failed;
-            node.loop().execute(() -> {
-                if (operation.attempt != attempt) {
-                    return;
+            node.outboxes().beginTurn();
+            if (found == null) {
+                reads.fail(operation, candidate, "this node cannot read its data", false);
+            } else {
+                answered(operation, candidate, found);
+                if (operation.attempt == attempt) {
+                    reads.evaluate(operation);
                 }
-                node.outboxes().beginTurn();
-                if (unreadable) {
-                    reads.fail(operation, candidate, "this node cannot read its data", false);
-                } else {
-                    answered(operation, candidate, found);
-                    if (operation.attempt == attempt) {
-                        reads.evaluate(operation);
-                    }
-                }
-            });
+            }
         });
         if (!taken) {
             reads.fail(operation, candidate, "too many requests wait for the disk", false);

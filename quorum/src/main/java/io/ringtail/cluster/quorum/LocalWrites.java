@@ -7,6 +7,7 @@ import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a write to this node's store, where this node is a target. Confined to the loop. */
@@ -78,16 +79,13 @@ final class LocalWrites {
         int attempt = operation.attempt();
         long epoch = operation.epoch();
         boolean isNew = operation.isNew();
-        boolean isTaken = node.loop().offload(() -> {
-            Settled settled = node.data()
-                    .acceptWaiting(
-                            key, record, isNew, () -> node.ringView().ring().epoch() == epoch);
-            node.loop().execute(() -> {
-                if (node.resumes(operation, attempt)) {
-                    settle(operation, target, key, record, settled);
-                }
-            });
-        });
+        BooleanSupplier isInEpoch = () -> node.ringView().ring().epoch() == epoch;
+        boolean isTaken = node.loop()
+                .offload(() -> node.data().acceptWaiting(key, record, isNew, isInEpoch), settled -> {
+                    if (node.resumes(operation, attempt)) {
+                        settle(operation, target, key, record, settled);
+                    }
+                });
         if (!isTaken) {
             answers.fail(operation, target, "too many requests wait for the disk");
         }

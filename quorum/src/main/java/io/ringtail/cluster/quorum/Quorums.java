@@ -13,8 +13,6 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -140,11 +138,7 @@ public final class Quorums {
 
     /** Brings a record from the disk into memory; for any thread that may wait. The next read meets any failure. */
     public void loadWaiting(Key key, ValuePart part) {
-        try {
-            data.readWaiting(key, new Record(), part);
-        } catch (IOException | UncheckedIOException | OutOfMemoryError e) {
-            return;
-        }
+        Record ignored = data.tryReadWaiting(key, part);
     }
 
     /** See {@link ReplicaData#readInSync}. */
@@ -211,9 +205,12 @@ public final class Quorums {
      * Asks for one page of a walk over the keys of a stretch of the ring.
      *
      * @param level how many replicas of each key are asked; null is what its keyspace says
-     * @param listener told how it ends, not from within this call
+     * @param listener gets the page, which it may keep, or an error reply; once, and not from within this call
      */
-    public void walk(ReplicaScan.Request request, @Nullable ConsistencyLevel level, WalkListener listener) {
+    public void walk(
+            ReplicaScan.Request request,
+            @Nullable ConsistencyLevel level,
+            BiConsumer<@Nullable WalkPage, @Nullable String> listener) {
         walks.page(request, level, listener);
     }
 

@@ -5,6 +5,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.replica.Refusal;
 import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.engine.record.Record;
 import java.util.Arrays;

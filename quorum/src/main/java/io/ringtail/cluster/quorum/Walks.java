@@ -5,6 +5,7 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
+import io.ringtail.cluster.replica.Refusal;
 import io.ringtail.cluster.replica.ReplicaScan;
 import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -13,6 +14,7 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +47,12 @@ final class Walks {
     }
 
     /** Asks for the page that begins a walk, or goes on with it. */
-    void page(ReplicaScan.Request request, @Nullable ConsistencyLevel level, WalkListener listener) {
+    void page(
+            ReplicaScan.Request request,
+            @Nullable ConsistencyLevel level,
+            BiConsumer<@Nullable WalkPage, @Nullable String> listener) {
         Reader<WalkPage> reader = (stretch, pages) -> new WalkPage(request.database(), request.after(), stretch, pages);
-        begin(new Attempt<>(request, level, reader, listener::page));
+        begin(new Attempt<>(request, level, reader, listener));
     }
 
     /** Asks for the counts of the slots {@code [firstSlot, endSlot)}, or of the first ones. */
@@ -171,80 +177,62 @@ final class Walks {
                     .writeLong(epoch)
                     .writeLong(node.clock().nowHlc());
             request.write(message);
-            int asked = round;
             // Half of the time at most for one, so that there is some left for another.
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - node.loop().nanoTime());
             long timeoutMillis = Math.clamp(node.options().readTimeoutMillis() / 2, 1, Math.max(1, leftMillis));
-            boolean sent = node.calls().send(memberId, message, timeoutMillis, new Calls.Callback() {
-                @Override
-                public void replied(long member, MessageType type, MessageReader body) {
-                    if (asked == round && !ended) {
-                        Attempt.this.replied(member, body);
-                    }
-                }
-
-                @Override
-                public void failed(long member, boolean late) {
-                    if (asked == round && !ended) {
-                        timedOut |= late;
-                        failedAt(member, null);
-                    }
-                }
+            Consumer<Boolean> failure = inThisRound(late -> {
+                timedOut |= late;
+                failedAt(memberId, null);
             });
-            if (!sent) {
-                node.loop().execute(() -> {
-                    if (asked == round && !ended) {
-                        failedAt(memberId, null);
-                    }
-                });
+            Consumer<MessageReader> success = inThisRound(body -> replied(memberId, body));
+            if (!node.calls().ask(memberId, message, timeoutMillis, success, failure)) {
+                node.loop().execute(() -> failure.accept(false));
             }
+        }
+
+        /** Drops a result that comes after the present round has been given up, or after the end. */
+        private <R extends @Nullable Object> Consumer<R> inThisRound(Consumer<R> then) {
+            int asked = round;
+            return result -> {
+                if (asked == round && !ended) {
+                    then.accept(result);
+                }
+            };
         }
 
         private void readHere(ReplicaScan.Request request) {
-            if (!node.data().unapplied().mayHave(request.fromToken(), request.throughToken())) {
+            UnappliedKeys unapplied = node.data().unapplied();
+            if (!unapplied.mayHave(request.fromToken(), request.throughToken())) {
                 readStore(request);
                 return;
             }
-            int asked = round;
-            node.data().unapplied().await(request.fromToken(), request.throughToken(), node.loop(), isSettled -> {
-                if (asked == round && !ended && isSettled) {
+            unapplied.await(request.fromToken(), request.throughToken(), node.loop(), inThisRound(isSettled -> {
+                if (isSettled) {
                     readStore(request);
-                } else if (asked == round && !ended) {
+                } else {
                     failedAt(node.selfId(), UnappliedKeys.UNSETTLED);
                 }
-            });
+            }));
         }
 
         private void readStore(ReplicaScan.Request request) {
-            int asked = round;
+            Consumer<String> failure = inThisRound(why -> failedAt(node.selfId(), why));
+            Consumer<byte[]> success = inThisRound(page -> {
+                answers.put(node.selfId(), page);
+                lookWhetherDone();
+            });
             boolean taken = node.loop().offload(() -> {
-                byte[] page;
                 try {
                     MessageWriter out = new MessageWriter();
                     node.data().page(request, out);
-                    page = out.toByteArray();
+                    byte[] page = out.toByteArray();
+                    node.loop().execute(() -> success.accept(page));
                 } catch (UncheckedIOException e) {
-                    page = null;
+                    node.loop().execute(() -> failure.accept("this node cannot read its data"));
                 }
-                byte[] answer = page;
-                node.loop().execute(() -> {
-                    if (asked != round || ended) {
-                        return;
-                    }
-                    if (answer == null) {
-                        failedAt(node.selfId(), "this node cannot read its data");
-                    } else {
-                        answers.put(node.selfId(), answer);
-                        lookWhetherDone();
-                    }
-                });
             });
             if (!taken) {
-                node.loop().execute(() -> {
-                    if (asked == round && !ended) {
-                        failedAt(node.selfId(), "too many requests wait for the disk");
-                    }
-                });
+                node.loop().execute(() -> failure.accept("too many requests wait for the disk"));
             }
         }
 
@@ -253,11 +241,8 @@ final class Walks {
             boolean isUnsure = status == ReplyStatus.DONE_WITH_AMNESIA;
             Refusal refusal = isUnsure ? null : Refusal.read(memberId, status, body, node.ringView());
             if (refusal == null) {
-                int size = body.remaining();
-                int at = body.skip(size);
-                byte[] answer = new byte[size];
-                System.arraycopy(body.array(), at, answer, 0, size);
-                answers.put(memberId, answer);
+                int at = body.skip(0);
+                answers.put(memberId, Arrays.copyOfRange(body.array(), at, at + body.remaining()));
                 if (isUnsure && withAmnesia.add(memberId)) {
                     proceed();
                 } else {

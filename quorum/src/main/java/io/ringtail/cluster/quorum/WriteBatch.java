@@ -1,9 +1,11 @@
 package io.ringtail.cluster.quorum;
 
-import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ReplyStatus;
+import io.ringtail.cluster.replica.Refusal;
+import io.ringtail.cluster.replica.ReplicaFormat;
+import io.ringtail.cluster.replica.ReplicaFormat.Hider;
 import io.ringtail.cluster.transport.Calls;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -15,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * to {@link WriteAnswers}. Confined to the loop.
  */
 final class WriteBatch implements Calls.Callback {
-    /** The version that hides an entry. */
-    private record Hider(long hlc, long actor) {}
 
     final long memberId;
     final long sentNanos;
@@ -66,37 +66,15 @@ final class WriteBatch implements Calls.Callback {
             refused(refusal);
             return;
         }
-        Hider[] hiders = readHiders(body);
+        Hider[] hiders = ReplicaFormat.readHiders(body, operations.length);
         for (int i = 0; i < operations.length; i++) {
             handled = i + 1;
             if (operations[i].attempt() == attempts[i]) {
                 Hider hider = hiders == null ? null : hiders[i];
                 answers.replied(
-                        operations[i], targets[i], hider == null ? 0 : hider.hlc, hider == null ? 0 : hider.actor);
+                        operations[i], targets[i], hider == null ? 0 : hider.hlc(), hider == null ? 0 : hider.actor());
             }
         }
-    }
-
-    /**
-     * Returns null when all entries were accepted. The answer is read to its end before anything is counted: entries
-     * that had to wait for the replica's disk come last, whatever their index.
-     */
-    private Hider @Nullable [] readHiders(MessageReader body) {
-        int count = body.readInt();
-        if (count < 0 || count > operations.length) {
-            throw new MalformedMessageException(count + " refusals of " + operations.length + " writes");
-        }
-        Hider[] hiders = count == 0 ? null : new Hider[operations.length];
-        for (int i = 0; hiders != null && i < count; i++) {
-            int index = body.readVarint(operations.length - 1);
-            Hider hider = new Hider(body.readLong(), body.readLong());
-            if (hiders[index] != null || hider.hlc == 0) {
-                throw new MalformedMessageException("write " + index + " refused for time " + hider.hlc + ", or twice");
-            }
-            hiders[index] = hider;
-        }
-        body.finish();
-        return hiders;
     }
 
     /** The member has refused the message as a whole. */

@@ -102,9 +102,7 @@ public final class Confirmer {
             in.readKey(keys[ahead]);
             digests[ahead++].read(in);
         } while (ahead < keys.length && first + ahead < count && !isOfStamp(in));
-        if (ahead > 1) {
-            data.prefetch(keys, ahead, false);
-        }
+        data.prefetch(keys, ahead, false);
         for (int i = 0; i < ahead; i++) {
             long token = keys[i].token();
             boolean mayCount = !data.unapplied().mayHave(token) && !isForgotten.test(token);

@@ -193,10 +193,8 @@ public final class Relay {
     /** At once, and not when this node's log is durable: nothing here has to do with it. */
     private void unreached(ReplyPath from, long answerId, long epoch) {
         beginTurn.run();
-        Calls.beginReply(answer, MessageType.WRITE_REPLY, answerId)
-                .writeByte(ReplyStatus.UNREACHED.ordinal())
-                .writeLong(epoch)
-                .writeText("");
+        Calls.beginReply(answer, MessageType.WRITE_REPLY, answerId);
+        new Refusal(ReplyStatus.UNREACHED, "").write(answer, epoch);
         from.send(answer.bytes(), 0, answer.size());
     }
 

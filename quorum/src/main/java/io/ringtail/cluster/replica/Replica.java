@@ -19,12 +19,6 @@ public final class Replica implements AutoCloseable {
     private final ReplicaReads reads;
     private final ReplicaData data;
 
-    /** One whose memory nobody bounds. */
-    public Replica(
-            ReplicaData data, RingView ringView, ReplicaClock clock, HintSink hints, Loop loop, Runnable beginTurn) {
-        this(data, ringView, clock, hints, MemoryBudget.UNLIMITED, loop, beginTurn);
-    }
-
     /** @param beginTurn called when there is something for the end of the turn, so that there will be one */
     public Replica(
             ReplicaData data,
@@ -35,9 +29,10 @@ public final class Replica implements AutoCloseable {
             Loop loop,
             Runnable beginTurn) {
         this.data = data;
-        replies = new ReplicaReplies(data, ringView, clock, memory, loop, beginTurn);
-        writes = new ReplicaWrites(data, ringView, clock, hints, memory, loop, replies);
-        reads = new ReplicaReads(data, ringView, clock, memory, loop, replies);
+        ReplicaContext node = new ReplicaContext(data, ringView, clock, memory, loop);
+        replies = new ReplicaReplies(node, beginTurn);
+        writes = new ReplicaWrites(node, hints, replies);
+        reads = new ReplicaReads(node, replies);
     }
 
     /** Serves a request; false when it is of a type that is not a replica's. {@code body} stands behind the type. */

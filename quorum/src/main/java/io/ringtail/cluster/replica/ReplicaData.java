@@ -53,7 +53,6 @@ public final class ReplicaData implements AutoCloseable {
     private final Set<Flaw> flaws;
     private final Record held = new Record();
     private final Key digested = new Key();
-    private final HeldValues values = new HeldValues();
 
     public ReplicaData(
             Store store, SettledTimes times, UnappliedKeys unapplied, Stamps stamps, SlotCounts counts, Set<Flaw> flaws) {
@@ -175,10 +174,38 @@ public final class ReplicaData implements AutoCloseable {
      */
     public Acceptance patch(Key key, ValuePatch patch) {
         try {
-            return values.patch(session, times, key, patch);
+            return patchHeld(key, patch);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * The result must be what a write of the whole value would have left. So the replica must hold exactly the version
+     * that the change is based on, and nothing later than the change, such as an expiry that another node has set.
+     * Otherwise it asks for the whole record.
+     */
+    private Acceptance patchHeld(Key key, ValuePatch patch) throws IOException {
+        long closed = times.closed();
+        if (closed != 0 && Long.compareUnsigned(patch.hlc(), closed) <= 0) {
+            return session.refuse(closed, StoreSession.CLOSED_ACTOR);
+        }
+        if (session.get(key, held, ValuePart.NONE, false) != Lookup.FOUND || held.isCausal() || !held.hasValue()) {
+            return Acceptance.COLD;
+        }
+        int order = Record.compareVersion(patch.hlc(), patch.actor(), held.hlc(), held.actor());
+        if (order < 0) {
+            return session.refuse(held.hlc(), held.actor());
+        }
+        if (order == 0) {
+            // It has come twice.
+            return Acceptance.ACCEPTED;
+        }
+        // A value grows by no more than the bytes that were sent for it.
+        boolean fits = patch.isOf(held)
+                && Long.compareUnsigned(held.maxHlc(), patch.hlc()) < 0
+                && patch.start() <= held.wholeValueSize();
+        return fits && session.patch(key, patch, false) ? Acceptance.ACCEPTED : Acceptance.COLD;
     }
 
     /**
@@ -311,7 +338,9 @@ public final class ReplicaData implements AutoCloseable {
      * @param values whether values will be looked at, and not only versions
      */
     public void prefetch(Key[] keys, int count, boolean values) {
-        session.prefetch(keys, count, values);
+        if (count > 1) {
+            session.prefetch(keys, count, values);
+        }
     }
 
     /** {@link #read} for any thread that may wait, with a session of its own. */
@@ -324,6 +353,17 @@ public final class ReplicaData implements AutoCloseable {
         try (StoreSession waiting = store.session()) {
             boolean ignored = read(waiting.get(key, into, part, true), waiting, key, into);
             into.detach();
+        }
+    }
+
+    /** The same into a record of its own; null when the disk has failed, or there is no memory for the value. */
+    public @Nullable Record tryReadWaiting(Key key, ValuePart part) {
+        try {
+            Record found = new Record();
+            readWaiting(key, found, part);
+            return found;
+        } catch (IOException | UncheckedIOException | OutOfMemoryError e) {
+            return null;
         }
     }
 

@@ -6,6 +6,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.engine.record.WriteKind;
+import org.jspecify.annotations.Nullable;
 
 /** The fields of WRITE and READ, and of their answers. Layouts: {@code docs/formats/node-protocol.md}. Pure. */
 public final class ReplicaFormat {
@@ -66,6 +67,9 @@ public final class ReplicaFormat {
      */
     public static final long REFUSED_WITHOUT_BASE = -3;
 
+    /** The version that hides an entry. */
+    public record Hider(long hlc, long actor) {}
+
     private ReplicaFormat() {}
 
     static int count(MessageReader body) {
@@ -82,20 +86,35 @@ public final class ReplicaFormat {
      * @throws MalformedMessageException when it is not
      */
     static void checkWriteReply(MessageReader body, int entries) {
-        if (ReplyStatus.of(body.readByte()) != ReplyStatus.DONE) {
-            long ignored = body.readLong();
-            int text = body.skip(body.readVarint(body.remaining()));
-        } else {
-            int refused = body.readInt();
-            if (refused < 0 || refused > entries) {
-                throw new MalformedMessageException(refused + " refusals of " + entries + " writes");
+        if (ReplyStatus.of(body.readByte()) == ReplyStatus.DONE) {
+            Hider[] ignored = readHiders(body, entries);
+            return;
+        }
+        long ignored = body.readLong();
+        int text = body.skip(body.readVarint(body.remaining()));
+        body.finish();
+    }
+
+    /**
+     * Reads why each entry of a {@code WRITE} was refused; null when all were accepted. The answer is read to its end
+     * before anything is counted: entries that had to wait for the replica's disk come last, whatever their index.
+     */
+    public static Hider @Nullable [] readHiders(MessageReader body, int entries) {
+        int count = body.readInt();
+        if (count < 0 || count > entries) {
+            throw new MalformedMessageException(count + " refusals of " + entries + " writes");
+        }
+        Hider[] hiders = count == 0 ? null : new Hider[entries];
+        for (int i = 0; hiders != null && i < count; i++) {
+            int index = body.readVarint(entries - 1);
+            Hider hider = new Hider(body.readLong(), body.readLong());
+            if (hiders[index] != null || hider.hlc == 0) {
+                throw new MalformedMessageException("write " + index + " refused for time " + hider.hlc + ", or twice");
             }
-            for (int i = 0; i < refused; i++) {
-                int index = body.readVarint(entries - 1);
-                int times = body.skip(2 * Long.BYTES);
-            }
+            hiders[index] = hider;
         }
         body.finish();
+        return hiders;
     }
 
     static void writeRefused(MessageWriter out, int index, long hlc, long actor) {

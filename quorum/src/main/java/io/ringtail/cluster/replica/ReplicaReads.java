@@ -11,7 +11,6 @@ import static io.ringtail.cluster.replica.ReplicaFormat.ENTRY_LEAVES_VALUE;
 import static io.ringtail.cluster.replica.ReplicaFormat.ENTRY_MAY_BLOCK;
 import static io.ringtail.cluster.replica.ReplicaFormat.ENTRY_STRICT;
 
-import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
@@ -20,9 +19,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.replica.ReplicaReplies.Reply;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.stamp.StampLayout;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -58,11 +55,8 @@ final class ReplicaReads {
     /** How often it is looked for before a large value is read all the same. */
     private static final int MEMORY_LOOKS = 200;
 
+    private final ReplicaContext node;
     private final ReplicaData data;
-    private final RingView ringView;
-    private final ReplicaClock clock;
-    private final MemoryBudget memory;
-    private final Loop loop;
     private final ReplicaReplies replies;
     private final Confirmer confirmer;
     private final ValuePart beginning = new ValuePart().bytes(0, LARGE_VALUE_BYTES - 1);
@@ -73,18 +67,9 @@ final class ReplicaReads {
     private final int[] entryFlags = new int[ReplicaData.PREFETCH_MAX];
     private Record record = new Record();
 
-    ReplicaReads(
-            ReplicaData data,
-            RingView ringView,
-            ReplicaClock clock,
-            MemoryBudget memory,
-            Loop loop,
-            ReplicaReplies replies) {
-        this.data = data;
-        this.ringView = ringView;
-        this.clock = clock;
-        this.memory = memory;
-        this.loop = loop;
+    ReplicaReads(ReplicaContext node, ReplicaReplies replies) {
+        this.node = node;
+        data = node.data();
         this.replies = replies;
         Arrays.setAll(keys, _ -> new Key());
         confirmer = new Confirmer(data);
@@ -97,7 +82,7 @@ final class ReplicaReads {
             replies.refuse(from, type, id, refusal, "");
             return null;
         }
-        clock.observe(hlc);
+        node.clock().observe(hlc);
         return replies.begin(from, type, id);
     }
 
@@ -160,7 +145,7 @@ final class ReplicaReads {
 
     /** An older coordinator cannot count such answers, so it gets plain ones. */
     private boolean hasAmnesia(ReplyPath asker, long fromToken, long throughToken) {
-        return ringView.amnesia().covers(ringView.ring(), fromToken, throughToken)
+        return node.ringView().amnesia().covers(node.ringView().ring(), fromToken, throughToken)
                 && asker.version() >= ProtocolVersion.AMNESIA;
     }
 
@@ -179,11 +164,11 @@ final class ReplicaReads {
             read.run();
             return;
         }
-        data.unapplied().await(fromToken, throughToken, loop, isSettled -> {
+        data.unapplied().await(fromToken, throughToken, node.loop(), isSettled -> {
             if (isSettled) {
                 read.run();
             } else {
-                replies.refuse(reply.path, reply.type, reply.id, ReplyStatus.REFUSED, UnappliedKeys.UNSETTLED);
+                replies.refuse(reply, new Refusal(ReplyStatus.REFUSED, UnappliedKeys.UNSETTLED));
             }
         });
     }
@@ -210,7 +195,7 @@ final class ReplicaReads {
             entryFlags[i] = body.readByte();
             body.readKey(keys[i]);
         }
-        prefetch(count, true);
+        data.prefetch(keys, count, true);
     }
 
     private static void answer(MessageWriter out, int flags, Record record, Digest digest) {
@@ -227,13 +212,13 @@ final class ReplicaReads {
     }
 
     private void readCold(Reply reply, List<Integer> flags, List<Key> keys, long bytes, int looks) {
-        if (looks > 0 && !memory.hasRoomFor(bytes)) {
-            loop.schedule(() -> readCold(reply, flags, keys, bytes, looks - 1), MEMORY_LOOK_MILLIS);
+        if (looks > 0 && !node.memory().hasRoomFor(bytes)) {
+            node.loop().schedule(() -> readCold(reply, flags, keys, bytes, looks - 1), MEMORY_LOOK_MILLIS);
             return;
         }
-        memory.add(bytes);
+        node.memory().add(bytes);
         reply.countedBytes = bytes;
-        boolean taken = loop.offload(() -> {
+        replies.completeWaiting(reply, () -> {
             Record found = new Record();
             Digest itsDigest = new Digest();
             for (int i = 0; i < keys.size(); i++) {
@@ -250,23 +235,8 @@ final class ReplicaReads {
                     reply.message.writeByte(ANSWER_UNREADABLE);
                 }
             }
-            loop.execute(() -> replies.atTurnEnd(reply));
+            return null;
         });
-        if (!taken) {
-            replies.uncount(reply);
-            replies.refuse(
-                    reply.path,
-                    MessageType.READ_REPLY,
-                    reply.id,
-                    ReplyStatus.REFUSED,
-                    "too many requests wait for the disk");
-        }
-    }
-
-    private void prefetch(int count, boolean values) {
-        if (count > 1) {
-            data.prefetch(keys, count, values);
-        }
     }
 
     /**
@@ -311,26 +281,14 @@ final class ReplicaReads {
 
     private void page(Reply reply, ReplicaScan.Request request) {
         boolean isUnsure = hasAmnesia(reply.path, request.fromToken(), request.throughToken());
-        boolean taken = loop.offload(() -> {
-            String failure = null;
+        reply.message.writeByte((isUnsure ? ReplyStatus.DONE_WITH_AMNESIA : ReplyStatus.DONE).ordinal());
+        replies.completeWaiting(reply, () -> {
             try {
-                reply.message.writeByte((isUnsure ? ReplyStatus.DONE_WITH_AMNESIA : ReplyStatus.DONE).ordinal());
                 data.page(request, reply.message);
+                return null;
             } catch (UncheckedIOException e) {
-                failure = "the replica cannot read its data";
+                return Refusal.UNREADABLE;
             }
-            String failed = failure;
-            loop.execute(() -> {
-                if (failed == null) {
-                    replies.atTurnEnd(reply);
-                } else {
-                    replies.refuse(reply.path, MessageType.SCAN_REPLY, reply.id, ReplyStatus.REFUSED, failed);
-                }
-            });
         });
-        if (!taken) {
-            replies.refuse(
-                    reply.path, reply.type, reply.id, ReplyStatus.REFUSED, "too many requests wait for the disk");
-        }
     }
 }

@@ -1,16 +1,15 @@
 package io.ringtail.cluster.replica;
 
-import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +45,7 @@ public final class ReplicaReplies {
         }
     }
 
-    private final ReplicaData data;
-    private final RingView ringView;
-    private final ReplicaClock clock;
-    private final MemoryBudget memory;
-    private final Loop loop;
+    private final ReplicaContext node;
     private final Runnable beginTurn;
     private final List<Reply> replies = new ArrayList<>();
     private final ArrayDeque<Reply> held = new ArrayDeque<>();
@@ -62,18 +57,8 @@ public final class ReplicaReplies {
 
     private @Nullable String turnHintFailure;
 
-    ReplicaReplies(
-            ReplicaData data,
-            RingView ringView,
-            ReplicaClock clock,
-            MemoryBudget memory,
-            Loop loop,
-            Runnable beginTurn) {
-        this.data = data;
-        this.ringView = ringView;
-        this.clock = clock;
-        this.memory = memory;
-        this.loop = loop;
+    ReplicaReplies(ReplicaContext node, Runnable beginTurn) {
+        this.node = node;
         this.beginTurn = beginTurn;
     }
 
@@ -100,8 +85,8 @@ public final class ReplicaReplies {
     /** Why a request is refused as a whole; null when it is not. */
     @Nullable
     ReplyStatus refusal(ReplyPath from, long epoch, long hlc) {
-        ReplyStatus refusal = refusalOfEpoch(ringView, from, epoch);
-        return refusal == null && clock.isTooFarAhead(hlc) ? ReplyStatus.CLOCK : refusal;
+        ReplyStatus refusal = refusalOfEpoch(node.ringView(), from, epoch);
+        return refusal == null && node.clock().isTooFarAhead(hlc) ? ReplyStatus.CLOCK : refusal;
     }
 
     /** Why a request that was planned on the ring of {@code epoch} is refused; null when it is not. */
@@ -120,17 +105,39 @@ public final class ReplicaReplies {
     }
 
     void refuse(ReplyPath from, MessageType type, long id, ReplyStatus status, String why) {
-        Reply reply = begin(from, type, id);
-        writeRefusal(reply.message, status, why);
+        refuse(begin(from, type, id), new Refusal(status, why));
+    }
+
+    /** Makes a refusal of an answer that has been begun. */
+    void refuse(Reply reply, Refusal refusal) {
+        reply.standsIn = false;
+        writeRefusal(reply, refusal);
         atTurnEnd(reply);
     }
 
-    private void writeRefusal(MessageWriter out, ReplyStatus status, String why) {
-        out.writeByte(status.ordinal()).writeLong(ringView.ring().epoch()).writeText(why);
+    /** Completes an answer on a thread that may wait. The work returns null, or why the request is refused. */
+    void completeWaiting(Reply reply, Supplier<@Nullable Refusal> work) {
+        boolean isTaken = node.loop().offload(work, refusal -> {
+            if (refusal == null) {
+                atTurnEnd(reply);
+            } else {
+                refuse(reply, refusal);
+            }
+        });
+        if (!isTaken) {
+            uncount(reply);
+            refuse(reply, new Refusal(ReplyStatus.REFUSED, "too many requests wait for the disk"));
+        }
     }
 
-    void uncount(Reply reply) {
-        memory.add(-reply.countedBytes);
+    private void writeRefusal(Reply reply, Refusal refusal) {
+        refusal.write(
+                Calls.beginReply(reply.message, reply.type, reply.id),
+                node.ringView().ring().epoch());
+    }
+
+    private void uncount(Reply reply) {
+        node.memory().add(-reply.countedBytes);
         reply.countedBytes = 0;
     }
 
@@ -163,7 +170,7 @@ public final class ReplicaReplies {
      * @param failure why the log did not take what the turn wrote; null when it did
      */
     public void endTurn(long position, @Nullable String failure) {
-        data.release();
+        node.data().release();
         if (replies.isEmpty()) {
             return;
         }
@@ -177,7 +184,8 @@ public final class ReplicaReplies {
                 reply.hintPosition = turnHintPosition;
             }
             reply.position = position;
-            if ((held.isEmpty() && isDurable(reply)) || (reply.isOfRead() && !data.readsAwaitSync())) {
+            if ((held.isEmpty() && isDurable(reply))
+                    || (reply.isOfRead() && !node.data().readsAwaitSync())) {
                 send(reply);
             } else {
                 held.add(reply);
@@ -233,23 +241,21 @@ public final class ReplicaReplies {
     /** The log did not take what was written: it is not acknowledged. */
     private void takeBack(Reply reply, String failure) {
         if (!reply.isOfRead()) {
-            Calls.beginReply(reply.message, reply.type, reply.id);
-            writeRefusal(reply.message, ReplyStatus.REFUSED, failure);
+            writeRefusal(reply, new Refusal(ReplyStatus.REFUSED, failure));
         }
     }
 
     private void send(Reply reply) {
-        long millis = reply.type == MessageType.WRITE_REPLY ? data.throttleMillis() : 0;
+        long millis = reply.type == MessageType.WRITE_REPLY ? node.data().throttleMillis() : 0;
         if (millis == 0) {
             sendNow(reply);
             return;
         }
-        loop.schedule(
-                () -> {
-                    beginTurn.run();
-                    sendNow(reply);
-                },
-                millis);
+        Runnable later = () -> {
+            beginTurn.run();
+            sendNow(reply);
+        };
+        node.loop().schedule(later, millis);
     }
 
     private void sendNow(Reply reply) {

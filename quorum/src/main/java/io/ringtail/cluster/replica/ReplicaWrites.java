@@ -8,15 +8,12 @@ import static io.ringtail.cluster.replica.ReplicaFormat.REFUSED_FOR_CLOCK;
 import static io.ringtail.cluster.replica.ReplicaFormat.REFUSED_WITHOUT_BASE;
 import static io.ringtail.cluster.replica.ReplicaFormat.REFUSED_WITHOUT_HINT;
 
-import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.replica.ReplicaReplies.Reply;
-import io.ringtail.cluster.ring.RingView;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.record.Key;
@@ -61,11 +58,8 @@ final class ReplicaWrites {
     /** Writes of one request whose outcome only the disk can tell. */
     private record ColdWrite(int index, Key key, Record record, long standsFor, boolean isNew) {}
 
+    private final ReplicaContext node;
     private final ReplicaData data;
-    private final RingView ringView;
-    private final ReplicaClock clock;
-    private final MemoryBudget memory;
-    private final Loop loop;
     private final ReplicaReplies replies;
     private final HintSink hints;
     private final PatchesBehindCopies behindCopies;
@@ -77,25 +71,15 @@ final class ReplicaWrites {
     private final ValuePatch[] patches = new ValuePatch[ReplicaData.PREFETCH_MAX];
     private final long[] standsFor = new long[ReplicaData.PREFETCH_MAX];
 
-    ReplicaWrites(
-            ReplicaData data,
-            RingView ringView,
-            ReplicaClock clock,
-            HintSink hints,
-            MemoryBudget memory,
-            Loop loop,
-            ReplicaReplies replies) {
-        this.data = data;
-        this.ringView = ringView;
-        this.clock = clock;
-        this.memory = memory;
-        this.loop = loop;
+    ReplicaWrites(ReplicaContext node, HintSink hints, ReplicaReplies replies) {
+        this.node = node;
+        data = node.data();
         this.replies = replies;
         Arrays.setAll(keys, _ -> new Key());
         Arrays.setAll(records, _ -> new Record());
         Arrays.setAll(patches, _ -> new ValuePatch());
         this.hints = hints;
-        behindCopies = new PatchesBehindCopies(data, loop);
+        behindCopies = new PatchesBehindCopies(data, node.loop());
     }
 
     void write(ReplyPath from, MessageReader body) {
@@ -145,8 +129,8 @@ final class ReplicaWrites {
         List<ColdWrite> cold = null;
         Unfinished unfinished = null;
         int count = ReplicaFormat.count(body);
-        clock.observe(hlc);
-        long greatestTaken = clock.greatestTaken();
+        node.clock().observe(hlc);
+        long greatestTaken = node.clock().greatestTaken();
         for (int first = 0; first < count; first += ReplicaData.PREFETCH_MAX) {
             int ahead = Math.min(ReplicaData.PREFETCH_MAX, count - first);
             readWrites(body, ahead);
@@ -248,7 +232,7 @@ final class ReplicaWrites {
         if (cold == null) {
             replies.atTurnEnd(reply);
         } else {
-            acceptCold(reply, epoch, countAt, refused, cold);
+            replies.completeWaiting(reply, () -> acceptCold(reply, epoch, countAt, refused, cold));
         }
     }
 
@@ -258,7 +242,7 @@ final class ReplicaWrites {
         }
         Reply reply = unfinished.reply;
         if (unfinished.isOfOldEpoch) {
-            replies.refuse(reply.path, MessageType.WRITE_REPLY, reply.id, ReplyStatus.STALE_EPOCH, "");
+            replies.refuse(reply, Refusal.OF_OLD_EPOCH);
         } else {
             finish(reply, unfinished.epoch, unfinished.countAt, unfinished.refused, unfinished.cold);
         }
@@ -267,12 +251,12 @@ final class ReplicaWrites {
     /** Changes a part of a value once that has been copied, if the request is still of this node's epoch. */
     private void patchLater(Unfinished unfinished, int index, Key key, ValuePatch patch) {
         unfinished.awaited++;
-        memory.add(patch.size());
+        node.memory().add(patch.size());
         behindCopies.add(key, patch, () -> {
-            memory.add(-patch.size());
+            node.memory().add(-patch.size());
             data.lock(Stripes.of(key));
             try {
-                if (ringView.isFrozen() || ringView.ring().epoch() != unfinished.epoch) {
+                if (node.ringView().isFrozen() || node.ringView().ring().epoch() != unfinished.epoch) {
                     unfinished.isOfOldEpoch = true;
                 } else if (!patch(key, patch, unfinished.reply.message, index)) {
                     unfinished.refused++;
@@ -321,66 +305,37 @@ final class ReplicaWrites {
                 throw new MalformedMessageException("a part of a value for one who stands in");
             }
         }
-        prefetch(count, true);
-    }
-
-    private void prefetch(int count, boolean values) {
-        if (count > 1) {
-            data.prefetch(keys, count, values);
-        }
+        data.prefetch(keys, count, true);
     }
 
     /**
      * Finishes a request's cold writes on a thread that may wait; reads first, without the lock that everybody else
-     * needs.
+     * needs. Returns null unless the request is refused as a whole.
      */
-    private void acceptCold(Reply reply, long epoch, int countAt, int refusedSoFar, List<ColdWrite> cold) {
-        boolean taken = loop.offload(() -> {
-            String failure = null;
-            ReplyStatus status = ReplyStatus.REFUSED;
-            int refused = refusedSoFar;
-            for (ColdWrite write : cold) {
-                ReplicaData.Settled settled = data.acceptWaiting(
-                        write.key,
-                        write.record,
-                        write.isNew,
-                        () -> ringView.ring().epoch() == epoch);
-                if (settled == null) {
-                    failure = "";
-                    status = ReplyStatus.STALE_EPOCH;
-                    break;
-                }
-                if (settled.acceptance() == Acceptance.REFUSED) {
-                    ReplicaFormat.writeRefused(
-                            reply.message, write.index, settled.refusedHlc(), settled.refusedActor());
-                    refused++;
-                } else if (settled.acceptance() == Acceptance.COLD) {
-                    failure = "the replica cannot read its data";
-                } else if (write.standsFor != 0 && !standIn(reply, write.standsFor, write.key, write.record)) {
-                    ReplicaFormat.writeRefused(reply.message, write.index, REFUSED_WITHOUT_HINT, -1);
-                    refused++;
-                }
+    private @Nullable Refusal acceptCold(Reply reply, long epoch, int countAt, int refusedSoFar, List<ColdWrite> cold) {
+        Refusal refusal = null;
+        int refused = refusedSoFar;
+        for (ColdWrite write : cold) {
+            ReplicaData.Settled settled = data.acceptWaiting(
+                    write.key,
+                    write.record,
+                    write.isNew,
+                    () -> node.ringView().ring().epoch() == epoch);
+            if (settled == null) {
+                return Refusal.OF_OLD_EPOCH;
             }
-            String failed = failure;
-            ReplyStatus failedWith = status;
-            int refusedInAll = refused;
-            loop.execute(() -> {
-                if (failed == null) {
-                    reply.message.setInt(countAt, refusedInAll);
-                    replies.atTurnEnd(reply);
-                } else {
-                    replies.refuse(reply.path, MessageType.WRITE_REPLY, reply.id, failedWith, failed);
-                }
-            });
-        });
-        if (!taken) {
-            replies.refuse(
-                    reply.path,
-                    MessageType.WRITE_REPLY,
-                    reply.id,
-                    ReplyStatus.REFUSED,
-                    "too many requests wait for the disk");
+            if (settled.acceptance() == Acceptance.REFUSED) {
+                ReplicaFormat.writeRefused(reply.message, write.index, settled.refusedHlc(), settled.refusedActor());
+                refused++;
+            } else if (settled.acceptance() == Acceptance.COLD) {
+                refusal = Refusal.UNREADABLE;
+            } else if (write.standsFor != 0 && !standIn(reply, write.standsFor, write.key, write.record)) {
+                ReplicaFormat.writeRefused(reply.message, write.index, REFUSED_WITHOUT_HINT, -1);
+                refused++;
+            }
         }
+        reply.message.setInt(countAt, refused);
+        return refusal;
     }
 
     /** A database made void: all of it, whosever it is. */
@@ -404,8 +359,8 @@ final class ReplicaWrites {
                         why == null ? "" : why);
                 return;
             }
-            latest = clock.nowHlc();
-            clock.observe(hlc);
+            latest = node.clock().nowHlc();
+            node.clock().observe(hlc);
             data.clear(database, hlc);
         } finally {
             data.unlock();

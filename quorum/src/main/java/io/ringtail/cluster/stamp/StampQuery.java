@@ -39,17 +39,12 @@ public final class StampQuery {
         }
         MessageWriter out = Calls.begin(new MessageWriter(), MessageType.STAMPS).writeLong(layout.ring.epoch());
         slots.forEach(slot -> out.writeVarint(slot.position).writeLong(slot.base()));
-        return calls.send(memberId, out, TIMEOUT_MILLIS, new Calls.Callback() {
-            @Override
-            public void replied(long member, MessageType type, MessageReader in) {
-                told.accept(in.readBoolean() ? read(in, slots.size()) : null);
-            }
-
-            @Override
-            public void failed(long member, boolean timedOut) {
-                told.accept(null);
-            }
-        });
+        return calls.ask(
+                memberId,
+                out,
+                TIMEOUT_MILLIS,
+                in -> told.accept(in.readBoolean() ? read(in, slots.size()) : null),
+                _ -> told.accept(null));
     }
 
     private static Answer read(MessageReader in, int count) {

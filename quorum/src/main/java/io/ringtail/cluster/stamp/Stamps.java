@@ -90,7 +90,7 @@ public final class Stamps {
     }
 
     static long hash(Key key, Record record) {
-        return new Digest().set(record).hash(key.filterHash());
+        return new Digest().hash(key, record);
     }
 
     private final class Keeper implements SlotStamp.Keeper {

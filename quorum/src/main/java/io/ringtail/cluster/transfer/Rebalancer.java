@@ -2,7 +2,6 @@ package io.ringtail.cluster.transfer;
 
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.membership.ChangeOutcome;
-import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.ring.ReplicaSet;
@@ -204,17 +203,9 @@ public final class Rebalancer {
 
     private void ask(long memberId, boolean withJobs, long timeoutMillis, Consumer<@Nullable TransferStatus> answer) {
         Calls.begin(writer, MessageType.TRANSFERS).writeBoolean(withJobs);
-        boolean sent = calls.send(memberId, writer, timeoutMillis, new Calls.Callback() {
-            @Override
-            public void replied(long from, MessageType type, MessageReader body) {
-                answer.accept(TransferStatus.read(body));
-            }
-
-            @Override
-            public void failed(long from, boolean timedOut) {
-                answer.accept(null);
-            }
-        });
+        boolean sent = calls.ask(
+                memberId, writer, timeoutMillis,
+                body -> answer.accept(TransferStatus.read(body)), _ -> answer.accept(null));
         if (!sent) {
             answer.accept(null);
         }
