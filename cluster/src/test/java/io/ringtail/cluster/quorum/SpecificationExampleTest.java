@@ -53,7 +53,8 @@ class SpecificationExampleTest {
                     .writeLong(3)
                     .writeKey(QuorumWorld.key("old"))
                     .writeRecord(new Record().setTombstone(QuorumWorld.hlc(6), 0x11));
-            exchange(world, replica, MessageType.WRITE, outbox.finishWrites(EPOCH, QuorumWorld.hlc(6)));
+            exchange(world, replica, MessageType.WRITE,
+                    Outbox.finish(outbox.writes, EPOCH, QuorumWorld.hlc(6), outbox.writeEntries.count));
 
             MessageWriter read = Calls.begin(new MessageWriter(), MessageType.READ)
                     .writeLong(EPOCH)
@@ -65,18 +66,20 @@ class SpecificationExampleTest {
 
             confirmation(outbox, "foo", new Record().setValue(QuorumWorld.hlc(5), 0x11, 0, value, 0, value.length));
             confirmation(outbox, "old", new Record().setTombstone(QuorumWorld.hlc(6), 0x11));
-            exchange(world, replica, MessageType.CONFIRM, outbox.finishConfirmations(EPOCH, QuorumWorld.hlc(6)));
+            exchange(world, replica, MessageType.CONFIRM,
+                    Outbox.finish(outbox.confirmations, EPOCH, QuorumWorld.hlc(6), outbox.confirmationReads.count()));
 
             ValuePatch patch = new ValuePatch()
                     .base(QuorumWorld.hlc(5), 0x11)
                     .version(QuorumWorld.hlc(7), 0x11, 0)
                     .bytes(value.length, new byte[] {'!'}, 0, 1);
-            outbox.writes().clear();
+            outbox.writeEntries.clear();
             outbox.addWrite(new WriteOperation(), 0)
                     .writeByte(ReplicaFormat.ENTRY_NEW | ReplicaFormat.ENTRY_PATCH)
                     .writeKey(QuorumWorld.key("foo"))
                     .writePatch(patch);
-            exchange(world, replica, MessageType.WRITE, outbox.finishWrites(EPOCH, QuorumWorld.hlc(7)));
+            exchange(world, replica, MessageType.WRITE,
+                    Outbox.finish(outbox.writes, EPOCH, QuorumWorld.hlc(7), outbox.writeEntries.count));
             assertThat(replica.holds(QuorumWorld.key("foo"))).isEqualTo("bar!");
 
             assertThat(replica.hints).as("a write that is refused is kept for nobody").isEmpty();

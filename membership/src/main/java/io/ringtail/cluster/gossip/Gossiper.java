@@ -78,11 +78,7 @@ public final class Gossiper {
 
     private final Self self;
     private final GossipOptions options;
-    private final Loop loop;
-    private final Transport transport;
-    private final Calls calls;
-    private final WallClock wallClock;
-    private final RandomGenerator random;
+    private final Surroundings around;
     private final List<GossipListener> listeners = new ArrayList<>();
     private final MessageWriter writer = new MessageWriter();
     private final MessageReader reader = new MessageReader();
@@ -108,12 +104,8 @@ public final class Gossiper {
         this.options = options;
         suspicions = new Suspicions(options);
         incarnation = self.incarnation();
-        loop = surroundings.loop();
-        transport = surroundings.transport();
-        calls = surroundings.calls();
-        wallClock = surroundings.wallClock();
-        random = surroundings.random();
-        refreshPhase = random.nextInt(REFRESH_HEARTBEATS);
+        around = surroundings;
+        refreshPhase = around.random.nextInt(REFRESH_HEARTBEATS);
     }
 
     public void addListener(GossipListener listener) {
@@ -124,8 +116,8 @@ public final class Gossiper {
     public void start() {
         if (!running) {
             running = true;
-            lastRoundNanos = loop.nanoTime();
-            loop.schedule(this::round, random.nextLong(options.periodMillis()) + 1);
+            lastRoundNanos = around.loop.nanoTime();
+            around.loop.schedule(this::round, around.random.nextLong(options.periodMillis()) + 1);
         }
     }
 
@@ -144,7 +136,7 @@ public final class Gossiper {
         }
         long[] ids = members.stream().mapToLong(Member::id).sorted().distinct().toArray();
         int[] oldIndexes = Arrays.stream(ids).mapToInt(view::indexOf).toArray();
-        suspicions.rearrange(oldIndexes, loop.nanoTime());
+        suspicions.rearrange(oldIndexes, around.loop.nanoTime());
         clocks.rearrange(oldIndexes);
         view.members(ids);
         selfIndex = view.indexOf(self.id());
@@ -164,7 +156,7 @@ public final class Gossiper {
         if (!running) {
             return;
         }
-        long now = loop.nanoTime();
+        long now = around.loop.nanoTime();
         long periodNanos = options.periodMillis() * NANOS_PER_MILLI;
         long late = now - lastRoundNanos - periodNanos;
         lastRoundNanos = now;
@@ -179,7 +171,7 @@ public final class Gossiper {
             }
             talk();
         }
-        loop.schedule(this::round, options.periodMillis());
+        around.loop.schedule(this::round, options.periodMillis());
     }
 
     /** Suspects who has been silent for too long, and takes for down whom another suspects too. */
@@ -218,7 +210,7 @@ public final class Gossiper {
             view.hear(selfIndex, heartbeat);
             return;
         }
-        long wallMillis = Math.max(wallClock.millis(), 0);
+        long wallMillis = Math.max(around.wallClock.millis(), 0);
         MemberState next = new MemberState(self.id(), incarnation, heartbeat, wallMillis, report, suspects);
         view.merge(next, Math.max(wallMillis, incarnation));
         unpublished = true;
@@ -238,8 +230,8 @@ public final class Gossiper {
             }
         }
         int suspectedCount = suspicions.suspectedCount();
-        if (suspectedCount > 0 && random.nextInt(members) < suspectedCount) {
-            int skipped = random.nextInt(suspectedCount);
+        if (suspectedCount > 0 && around.random.nextInt(members) < suspectedCount) {
+            int skipped = around.random.nextInt(suspectedCount);
             for (int i = 0; i < members; i++) {
                 if (suspicions.isSuspected(i) && skipped-- == 0) {
                     exchange(view.id(i));
@@ -252,7 +244,7 @@ public final class Gossiper {
     private int nextInTurn() {
         if (turn == order.length) {
             for (int i = order.length - 1; i > 0; i--) {
-                int j = random.nextInt(i + 1);
+                int j = around.random.nextInt(i + 1);
                 int swapped = order[i];
                 order[i] = order[j];
                 order[j] = swapped;
@@ -265,12 +257,12 @@ public final class Gossiper {
     // The exchange.
 
     private GossipMessage message(GossipAnswer answer, List<Long> wanted) {
-        return message(answer.digests(), answer.states(random), wanted);
+        return message(answer.digests(), answer.states(around.random), wanted);
     }
 
     private GossipMessage message(Digests digests, List<MemberState> states, List<Long> wanted) {
         return new GossipMessage(
-                Math.max(wallClock.millis(), 0), report.epoch(), view.membersHash(), digests, states, wanted);
+                Math.max(around.wallClock.millis(), 0), report.epoch(), view.membersHash(), digests, states, wanted);
     }
 
     /** Of those nothing is known of too: that is how a peer learns what to tell. */
@@ -284,8 +276,8 @@ public final class Gossiper {
 
     private boolean exchange(long memberId) {
         Calls.begin(writer, MessageType.GOSSIP).writeByte(KIND_EXCHANGE);
-        message(digestsOfAll(Form.DENSE), List.of(), List.of()).write(writer, transport.version(memberId));
-        return calls.send(memberId, writer, TIMEOUT_MILLIS, new Exchange(loop.nanoTime()));
+        message(digestsOfAll(Form.DENSE), List.of(), List.of()).write(writer, around.transport.version(memberId));
+        return around.calls.send(memberId, writer, TIMEOUT_MILLIS, new Exchange(around.loop.nanoTime()));
     }
 
     /** Waits for the answer to one exchange. That none came is no news: silence is the detector's. */
@@ -301,7 +293,7 @@ public final class Gossiper {
             if (type != MessageType.GOSSIP_REPLY) {
                 throw new MalformedMessageException(type + " as the answer to GOSSIP");
             }
-            answered(memberId, GossipMessage.read(body, transport.version(memberId)), askedNanos);
+            answered(memberId, GossipMessage.read(body, around.transport.version(memberId)), askedNanos);
         }
 
         @Override
@@ -325,7 +317,7 @@ public final class Gossiper {
         take(from.memberId(), message, answer);
         if (kind == KIND_EXCHANGE) {
             GossipMessage reply = knowsTheSame
-                    ? message(answer, answer.wanted(random))
+                    ? message(answer, answer.wanted(around.random))
                     : message(digestsOfAll(Form.NAMED), List.of(), List.of());
             reply.write(Calls.beginReply(writer, MessageType.GOSSIP_REPLY, id), from.version());
             from.send(writer.bytes(), 0, writer.size());
@@ -335,7 +327,7 @@ public final class Gossiper {
     private void answered(long memberId, GossipMessage message, long askedNanos) {
         int index = view.indexOf(memberId);
         if (index >= 0) {
-            clocks.add(index, message.wallMillis(), askedNanos, loop.nanoTime());
+            clocks.add(index, message.wallMillis(), askedNanos, around.loop.nanoTime());
         }
         GossipAnswer answer = new GossipAnswer(view, Form.NAMED);
         take(memberId, message, answer);
@@ -347,8 +339,8 @@ public final class Gossiper {
         }
         if (answer.hasStates() || (message.digests().form == Form.NAMED && answer.digests().count() > 0)) {
             Calls.begin(writer, MessageType.GOSSIP).writeByte(KIND_DELIVERY);
-            message(answer, List.of()).write(writer, transport.version(memberId));
-            transport.send(memberId, writer.bytes(), 0, writer.size());
+            message(answer, List.of()).write(writer, around.transport.version(memberId));
+            around.transport.send(memberId, writer.bytes(), 0, writer.size());
         }
     }
 
@@ -405,7 +397,7 @@ public final class Gossiper {
             goBeyond(state);
         }
         long heartbeatBefore = view.heartbeat(index);
-        switch (view.merge(state, wallClock.millis())) {
+        switch (view.merge(state, around.wallClock.millis())) {
             case NEW_INCARNATION -> {
                 unpublished = true;
                 alive(index, true);
@@ -440,7 +432,8 @@ public final class Gossiper {
         }
         if (state.incarnation() == incarnation) {
             view.hear(selfIndex, state.heartbeat());
-        } else if (state.incarnation() <= Math.max(wallClock.millis(), incarnation) + GossipView.MAX_INCARNATION_JUMP) {
+        } else if (state.incarnation()
+                <= Math.max(around.wallClock.millis(), incarnation) + GossipView.MAX_INCARNATION_JUMP) {
             incarnation = state.incarnation() + 1;
         } else {
             return;
@@ -453,7 +446,7 @@ public final class Gossiper {
         if (index == selfIndex) {
             return;
         }
-        Relief relief = suspicions.heard(index, newIncarnation, loop.nanoTime());
+        Relief relief = suspicions.heard(index, newIncarnation, around.loop.nanoTime());
         if (relief != Relief.NONE) {
             unpublished = true;
         }
@@ -498,7 +491,9 @@ public final class Gossiper {
      */
     public long estimatedClockOffsetMillis() {
         return clocks.offsetMillis(
-                wallClock.millis(), loop.nanoTime(), index -> index != selfIndex && !suspicions.isSuspected(index));
+                around.wallClock.millis(),
+                around.loop.nanoTime(),
+                index -> index != selfIndex && !suspicions.isSuspected(index));
     }
 
     /** How far the wall clock of each live peer is ahead of this node's monotonic clock, in milliseconds. */

@@ -3,7 +3,6 @@ package io.ringtail.cluster.gossip;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.message.ProtocolVersion;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -37,7 +36,6 @@ public record MemberState(
     public static final long MAX_COUNT = 1L << 56;
 
     private static final long MAX_ID = (1L << 48) - 1;
-    private static final int FIGURES = 5;
     private static final int FIXED_SIZE_LIMIT =
             10 * Numbers.SIZE_LIMIT + 3 + NodeLoad.SIZE_LIMIT + Settled.SIZE_LIMIT + SentinelState.SIZE_LIMIT;
 
@@ -72,11 +70,6 @@ public record MemberState(
                 : new MemberState(id, incarnation, heartbeat, wallMillis, report.withClusterClientPort(port), suspects);
     }
 
-    /** The newer of two states of a member. */
-    public static MemberState merge(MemberState a, MemberState b) {
-        return b.isNewerThan(a) ? b : a;
-    }
-
     /** As many bytes as it may take, or a few more. */
     int sizeLimit() {
         return FIXED_SIZE_LIMIT + Long.BYTES * suspects.size();
@@ -88,20 +81,7 @@ public record MemberState(
         Numbers.write(out, incarnation);
         Numbers.write(out, heartbeat);
         Numbers.write(out, wallMillis);
-        Numbers.write(out, report.epoch());
-        Numbers.write(out, report.keys());
-        Numbers.write(out, report.bytes());
-        Numbers.write(out, report.hintsWaiting());
-        Numbers.write(out, report.operationsPerSecond());
-        out.writeBoolean(report.refusesWrites());
-        report.load().write(out);
-        report.settled().write(out);
-        if (version >= ProtocolVersion.CLUSTER_CLIENT_PORTS) {
-            Numbers.write(out, report.clusterClientPort());
-        }
-        if (version >= ProtocolVersion.SENTINELS) {
-            report.sentinel().write(out);
-        }
+        report.write(out, version);
         out.writeVarint(suspects.size());
         for (long suspect : new TreeSet<>(suspects)) {
             out.writeLong(suspect);
@@ -114,16 +94,7 @@ public record MemberState(
         long incarnation = Numbers.read(in);
         long heartbeat = Numbers.read(in);
         long wallMillis = Numbers.read(in);
-        long[] figures = new long[FIGURES];
-        for (int i = 0; i < FIGURES; i++) {
-            figures[i] = Numbers.read(in);
-        }
-        boolean refusesWrites = in.readBoolean();
-        NodeLoad load = NodeLoad.read(in);
-        Settled settled = Settled.read(in);
-        long clusterClientPort = version >= ProtocolVersion.CLUSTER_CLIENT_PORTS ? Numbers.read(in) : 0;
-        SelfReport report = SelfReport.received(figures, refusesWrites, load, settled, clusterClientPort)
-                .withSentinel(version >= ProtocolVersion.SENTINELS ? SentinelState.read(in) : SentinelState.NONE);
+        SelfReport report = SelfReport.read(in, version);
         if (id <= 0 || id > MAX_ID || !isCount(incarnation) || !isCount(heartbeat)) {
             throw new MalformedMessageException(
                     "state of member " + id + " of incarnation " + incarnation + " and heartbeat " + heartbeat);

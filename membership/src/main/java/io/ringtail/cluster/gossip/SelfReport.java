@@ -1,6 +1,8 @@
 package io.ringtail.cluster.gossip;
 
-import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 
 /**
  * What a node can say of itself besides being alive. Immutable.
@@ -89,18 +91,36 @@ public record SelfReport(
                 otherSentinel);
     }
 
-    /** From figures that came off the wire. */
-    static SelfReport received(long[] figures, boolean refusesWrites, NodeLoad load, Settled settled, long clusterClientPort) {
-        for (long figure : figures) {
-            if (figure < 0) {
-                throw new MalformedMessageException("a figure of " + figure + " in a member's state");
-            }
+    /** @param version of the protocol that who reads it speaks */
+    void write(MessageWriter out, int version) {
+        Numbers.write(out, epoch);
+        Numbers.write(out, keys);
+        Numbers.write(out, bytes);
+        Numbers.write(out, hintsWaiting);
+        Numbers.write(out, operationsPerSecond);
+        out.writeBoolean(refusesWrites);
+        load.write(out);
+        settled.write(out);
+        if (version >= ProtocolVersion.CLUSTER_CLIENT_PORTS) {
+            Numbers.write(out, clusterClientPort);
         }
-        if (clusterClientPort < 0 || clusterClientPort > MAX_PORT) {
-            throw new MalformedMessageException("port " + clusterClientPort + " in a member's state");
+        if (version >= ProtocolVersion.SENTINELS) {
+            sentinel.write(out);
         }
+    }
+
+    /** @param version of the protocol that who wrote it spoke */
+    static SelfReport read(MessageReader in, int version) {
         return new SelfReport(
-                figures[0], figures[1], figures[2], figures[3], figures[4], refusesWrites, load, settled,
-                (int) clusterClientPort, SentinelState.NONE);
+                Numbers.read(in),
+                Numbers.read(in),
+                Numbers.read(in),
+                Numbers.read(in),
+                Numbers.read(in),
+                in.readBoolean(),
+                NodeLoad.read(in),
+                Settled.read(in),
+                version >= ProtocolVersion.CLUSTER_CLIENT_PORTS ? SentinelState.readPort(in) : 0,
+                version >= ProtocolVersion.SENTINELS ? SentinelState.read(in) : SentinelState.NONE);
     }
 }

@@ -30,7 +30,7 @@ public record SentinelState(int port, int tlsPort, long servingSinceMillis) {
         return port == 0 ? NONE : new SentinelState(port, readPort(in), Numbers.read(in));
     }
 
-    private static int readPort(MessageReader in) {
+    static int readPort(MessageReader in) {
         long port = Numbers.read(in);
         if (port < 0 || port > 65_535) {
             throw new MalformedMessageException("port " + port + " in a member's state");

@@ -10,8 +10,11 @@ import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,5 +120,29 @@ final class Admission {
         // A topology that it cannot read may be followed by one that it can.
         (understood ? answer : new JoinMessage.Answer.Later()).write(writer);
         to.send(writer.bytes(), 0, writer.size());
+    }
+
+    /** The empty nodes that have lately asked this member to let them in, for operators. Guarded by itself. */
+    private static final class WaitingNodes {
+        /** A node asks the members in turn, and waits some seconds for each. */
+        private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+        private record Request(Member member, long atNanos) {}
+
+        /** By id, the oldest first. At most {@value PendingJoins#MAX_PENDING}. */
+        private final SequencedMap<Long, Request> requests = new LinkedHashMap<>();
+
+        synchronized void asked(Member member, long nowNanos) {
+            requests.values().removeIf(request -> request.member.isNamesakeOf(member));
+            requests.putLast(member.id(), new Request(member, nowNanos));
+            if (requests.size() > PendingJoins.MAX_PENDING) {
+                requests.pollFirstEntry();
+            }
+        }
+
+        synchronized List<Member> all(long nowNanos) {
+            requests.values().removeIf(request -> nowNanos - request.atNanos > KEPT_NANOS);
+            return requests.values().stream().map(Request::member).toList();
+        }
     }
 }

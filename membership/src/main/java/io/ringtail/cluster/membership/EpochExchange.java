@@ -10,6 +10,7 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Spreads what has been decided: tells others our epoch, with the topology or without, and takes theirs. Both sides of
@@ -25,22 +26,17 @@ import java.util.Set;
 final class EpochExchange {
     static final long TIMEOUT_MILLIS = 1_000;
 
-    /** Told what others say. */
-    interface Listener {
-        /** Takes it if it is newer than what is known. */
-        void decidedElsewhere(Topology topology);
-
-        void heardOfOtherCluster(long memberId, long clusterId);
-    }
-
     private final Surroundings surroundings;
-    private final Listener listener;
+    private final MembershipListener listener;
+    private final Consumer<Topology> learner;
     private final MessageWriter writer = new MessageWriter();
     private final Set<Long> underWay = new HashSet<>();
 
-    EpochExchange(Surroundings surroundings, Listener listener) {
+    /** @param learner takes what others say is decided, if it is newer than what is known */
+    EpochExchange(Surroundings surroundings, MembershipListener listener, Consumer<Topology> learner) {
         this.surroundings = surroundings;
         this.listener = listener;
+        this.learner = learner;
     }
 
     /** Tells a member our epoch, and hears of its own. */
@@ -51,24 +47,16 @@ final class EpochExchange {
         Topology ours = acceptor.decided();
         Calls.begin(writer, MessageType.DECIDED);
         write(ours, withTopology, surroundings.calls().version(memberId));
-        Calls.Callback callback = new Calls.Callback() {
-            @Override
-            public void replied(long from, MessageType type, MessageReader body) {
-                underWay.remove(from);
-                long epoch = receive(acceptor, from, body);
-                // Told already, it is none the wiser: its disk may have failed. Not again at once.
-                boolean wasToldThis = withTopology && ours.epoch() == acceptor.decided().epoch();
-                if (epoch < acceptor.decided().epoch() && !wasToldThis) {
-                    tell(acceptor, from, true);
-                }
-            }
-
-            @Override
-            public void failed(long from, boolean timedOut) {
-                underWay.remove(from);
+        Consumer<MessageReader> replied = body -> {
+            underWay.remove(memberId);
+            long epoch = receive(acceptor, memberId, body);
+            // Told already, it is none the wiser: its disk may have failed. Not again at once.
+            boolean wasToldThis = withTopology && ours.epoch() == acceptor.decided().epoch();
+            if (epoch < acceptor.decided().epoch() && !wasToldThis) {
+                tell(acceptor, memberId, true);
             }
         };
-        if (surroundings.calls().send(memberId, writer, TIMEOUT_MILLIS, callback)) {
+        if (surroundings.calls().ask(memberId, writer, TIMEOUT_MILLIS, replied, _ -> underWay.remove(memberId))) {
             underWay.add(memberId);
         }
     }
@@ -105,7 +93,7 @@ final class EpochExchange {
             return Long.MAX_VALUE;
         }
         if (theirs != null) {
-            listener.decidedElsewhere(theirs);
+            learner.accept(theirs);
         }
         return epoch;
     }

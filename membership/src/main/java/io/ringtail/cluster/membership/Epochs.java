@@ -3,16 +3,19 @@ package io.ringtail.cluster.membership;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.register.Ballot;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.Vote;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingAhead;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -51,17 +54,7 @@ final class Epochs {
         this.listener = listener;
         this.published = published;
         self = settings.self().id();
-        this.exchange = new EpochExchange(surroundings, new EpochExchange.Listener() {
-            @Override
-            public void decidedElsewhere(Topology topology) {
-                learn(topology);
-            }
-
-            @Override
-            public void heardOfOtherCluster(long memberId, long clusterId) {
-                listener.heardOfOtherCluster(memberId, clusterId);
-            }
-        });
+        this.exchange = new EpochExchange(surroundings, listener, this::learn);
     }
 
     /** Null until this node is a member. */
@@ -94,6 +87,7 @@ final class Epochs {
         ahead.prepare(topology);
     }
 
+    /** The acceptor knows the topology already; nobody else does. */
     void decidedHere(Topology topology) {
         keepIfFirstOfOthers();
         // Requests between members in different epochs wait, so all are told at once. That comes before the new ring,
@@ -164,7 +158,7 @@ final class Epochs {
         }
         long id = body.readLong();
         try {
-            Vote vote = Proposals.vote(current, type, body);
+            Vote vote = vote(current, type, body);
             if (vote.accepted() != null) {
                 // Before the answer: with it this may be decided.
                 ahead.prepare(vote.accepted());
@@ -179,6 +173,21 @@ final class Epochs {
         } catch (IOException e) {
             listener.topologyFileFailed(e);
         }
+    }
+
+    /** Reads a prepare or an accept, whose type and id have been read, and votes on it. */
+    private static Vote vote(TopologyAcceptor acceptor, MessageType type, MessageReader body) throws IOException {
+        long clusterId = body.readLong();
+        long epoch = body.readLong();
+        Ballot ballot = Ballot.read(body);
+        if (type == MessageType.PREPARE) {
+            boolean freeze = body.readBoolean();
+            body.finish();
+            return acceptor.prepare(clusterId, epoch, ballot, freeze);
+        }
+        Topology value = TopologyCodec.read(body);
+        body.finish();
+        return acceptor.accept(clusterId, epoch, ballot, value);
     }
 
     void learn(Topology topology) {
@@ -222,20 +231,20 @@ final class Epochs {
      * restarted, takes no writes by the ring before.
      */
     private void keep() {
-        TopologyAcceptor current = acceptor;
         Ring now = ring;
-        if (current == null || now == null || now == toldRing) {
-            return;
+        if (now != null && now != toldRing && tryKeep()) {
+            toldRing = now;
+            ringListeners.forEach(consumer -> consumer.accept(now));
         }
+    }
+
+    private boolean tryKeep() {
         try {
-            current.keep();
+            Objects.requireNonNull(acceptor, "a ring without an acceptor").keep();
+            return true;
         } catch (IOException e) {
             listener.topologyFileFailed(e);
-            return;
-        }
-        toldRing = now;
-        for (Consumer<Ring> consumer : ringListeners) {
-            consumer.accept(now);
+            return false;
         }
     }
 
@@ -245,14 +254,8 @@ final class Epochs {
      */
     private void keepIfFirstOfOthers() {
         Ring before = ring;
-        TopologyAcceptor current = acceptor;
-        if (before == null || !before.hasOnly(self) || current == null) {
-            return;
-        }
-        try {
-            current.keep();
-        } catch (IOException e) {
-            listener.topologyFileFailed(e);
+        if (before != null && before.hasOnly(self)) {
+            boolean ignored = tryKeep();
         }
     }
 

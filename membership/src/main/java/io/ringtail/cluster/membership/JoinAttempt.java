@@ -8,7 +8,6 @@ import io.ringtail.cluster.transport.Calls;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -83,7 +82,7 @@ final class JoinAttempt {
         if (isOver || isAsking || now - nextAtNanos < 0) {
             return;
         }
-        nextAtNanos = now + TimeUnit.MILLISECONDS.toNanos(pauseMillis + surroundings.random().nextInt(pauseMillis));
+        nextAtNanos = now + surroundings.nanosAndAsManyAtRandom(pauseMillis);
         pauseMillis = Math.min(MAX_PAUSE_MILLIS / 2, 2 * pauseMillis);
         seeds.meet(this::linkUp);
         ask();
@@ -110,26 +109,22 @@ final class JoinAttempt {
                         surroundings.holdsNoData().getAsBoolean(),
                         settings.self())
                 .write(writer);
-        isAsking = surroundings.calls().send(lastAsked, writer, ANSWER_TIMEOUT_MILLIS, new Calls.Callback() {
-            @Override
-            public void replied(long memberId, MessageType type, MessageReader body) {
-                isAsking = false;
-                JoinMessage.Answer answer = JoinMessage.Answer.read(body);
-                if (answer instanceof JoinMessage.Answer.Later || isOver) {
-                    return;
-                }
-                if (answer instanceof JoinMessage.Answer.Welcome welcome && !isIn(welcome)) {
-                    throw new MalformedMessageException("welcome to " + welcome.topology() + ", which is without this node or not its cluster");
-                }
-                isOver = true;
-                finalAnswer.accept(answer);
-            }
+        Calls calls = surroundings.calls();
+        isAsking = calls.ask(lastAsked, writer, ANSWER_TIMEOUT_MILLIS, this::answered, _ -> isAsking = false);
+    }
 
-            @Override
-            public void failed(long memberId, boolean timedOut) {
-                isAsking = false;
-            }
-        });
+    private void answered(MessageReader body) {
+        isAsking = false;
+        JoinMessage.Answer answer = JoinMessage.Answer.read(body);
+        if (answer instanceof JoinMessage.Answer.Later || isOver) {
+            return;
+        }
+        if (answer instanceof JoinMessage.Answer.Welcome welcome && !isIn(welcome)) {
+            throw new MalformedMessageException(
+                    "welcome to " + welcome.topology() + ", which is without this node or not its cluster");
+        }
+        isOver = true;
+        finalAnswer.accept(answer);
     }
 
     private boolean isIn(JoinMessage.Answer.Welcome welcome) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * may still move into another cluster ({@link Meeting}), and stays a frozen member of its own until then. Confined to the
  * control loop, except as {@link Membership} says of the methods that it passes on.
  */
-final class Joining {
+final class Joining implements Meeting.Host {
     private final MembershipSettings settings;
     private final Surroundings surroundings;
     private final MembershipListener listener;
@@ -66,10 +66,8 @@ final class Joining {
         TopologyAcceptor loaded =
                 TopologyAcceptor.load(self, file, surroundings.holdsNoData()).orElse(null);
         if (loaded != null && !loaded.decided().clusterName().equals(settings.clusterName())) {
-            epochs.stop();
-            listener.refused("this node belongs to the cluster '"
+            return refuse("this node belongs to the cluster '"
                     + loaded.decided().clusterName() + "', its configuration says '" + settings.clusterName() + "'");
-            return false;
         }
         if (loaded != null && !loaded.decided().hasOnly(self) && !takesUpVersion(loaded.decided())) {
             return false;
@@ -80,9 +78,7 @@ final class Joining {
         }
         if (loaded == null || (loaded.decided().hasOnly(self) && leavesClusterOfOne())) {
             if (loaded != null && !surroundings.holdsNoData().getAsBoolean()) {
-                epochs.stop();
-                listener.refused("this node is a cluster of its own and holds data: it cannot join another");
-                return false;
+                return refuse("this node is a cluster of its own and holds data: it cannot join another");
             }
             joining = new JoinAttempt(settings, surroundings, 0, this::answered);
             maybeBootstrap();
@@ -91,6 +87,13 @@ final class Joining {
             enter(loaded);
         }
         return true;
+    }
+
+    /** Stops for good. Returns false. */
+    private boolean refuse(String reason) {
+        epochs.stop();
+        listener.refused(reason);
+        return false;
     }
 
     /** With {@code bootstrap-expect} the seeds may be newcomers to this node's cluster, or this node itself. */
@@ -155,7 +158,7 @@ final class Joining {
             surroundings.loop().execute(() -> answer.accept(new ChangeOutcome.Refused(reason)));
             return;
         }
-        Meeting begun = new Meeting(self, other, surroundings, new MeetingHost(), outcome -> {
+        Meeting begun = new Meeting(self, other, surroundings, this, outcome -> {
             meeting = null;
             answer.accept(outcome);
         });
@@ -180,9 +183,7 @@ final class Joining {
     private boolean takesUpVersion(Topology topology) {
         int version = listener.rememberedVersion(topology);
         if (version > surroundings.versions().newest()) {
-            epochs.stop();
-            listener.refused(Admission.tooOld(version, surroundings.versions().newest()));
-            return false;
+            return refuse(Admission.tooOld(version, surroundings.versions().newest()));
         }
         surroundings.versions().remember(version);
         return true;
@@ -221,35 +222,14 @@ final class Joining {
         }
     }
 
-    private final class MeetingHost implements Meeting.Host {
-        @Override
-        public Topology inForce() {
-            return Objects.requireNonNull(epochs.acceptor()).decided();
-        }
-
-        @Override
-        public @Nullable String beginsToJoin(long epoch) {
-            return Joining.this.beginsToJoin(epoch);
-        }
-
-        @Override
-        public void join(Seed by) {
-            Joining.this.join(by);
-        }
-
-        @Override
-        public boolean isLettingIn(long memberId) {
-            return changes.isLettingIn(memberId);
-        }
-    }
-
     /**
      * Freezes this node so that it may join another cluster: what is under way by its own topology could not go on by
      * the other, and all that compares epochs relies on the next ring being of a later one.
      *
      * @return why it may not, of this node; null when it may, and is frozen
      */
-    private @Nullable String beginsToJoin(long epoch) {
+    @Override
+    public @Nullable String beginsToJoin(long epoch) {
         TopologyAcceptor current = epochs.acceptor();
         if (current == null || epochs.isStopped() || !current.decided().hasOnly(self)) {
             return "it is not the only node of a cluster";
@@ -270,21 +250,28 @@ final class Joining {
         }
     }
 
-    private void join(Seed by) {
+    @Override
+    public Topology inForce() {
+        return Objects.requireNonNull(epochs.acceptor()).decided();
+    }
+
+    @Override
+    public boolean isLettingIn(long memberId) {
+        return changes.isLettingIn(memberId);
+    }
+
+    @Override
+    public void join(Seed by) {
         listener.joining(by);
         joinedBy = settings.joiningBy(by);
-        JoinAttempt attempt = new JoinAttempt(
-                joinedBy,
-                surroundings,
-                Objects.requireNonNull(epochs.acceptor()).decided().epoch(),
-                this::answered);
+        JoinAttempt attempt = new JoinAttempt(joinedBy, surroundings, inForce().epoch(), this::answered);
         joining = attempt;
         attempt.tick();
     }
 
     /** No member will let this node in: those that have been asked and have not answered would have refused as well. */
     private void staysAlone(String reason) {
-        listener.staysAlone(Objects.requireNonNull(epochs.acceptor()).decided(), reason);
+        listener.staysAlone(inForce(), reason);
         changes.thawAtOnce();
         Meeting under = meeting;
         if (under != null) {

@@ -124,23 +124,18 @@ final class Meeting {
         Topology ours = host.inForce();
         Calls.begin(writer, MessageType.DECIDED);
         writer.writeLong(ours.clusterId()).writeLong(ours.epoch()).writeBoolean(false);
-        boolean ignored = surroundings.calls().send(memberId, writer, ANSWER_TIMEOUT_MILLIS, new Calls.Callback() {
-            @Override
-            public void replied(long from, MessageType type, MessageReader body) {
-                long clusterId = body.readLong();
-                long epoch = body.readLong();
-                if (body.readBoolean()) {
-                    TopologyCodec.read(body);
-                }
-                body.finish();
-                isIn(clusterId, epoch);
-            }
+        // Without an answer the node is contacted again, as long as there is time.
+        boolean ignored = surroundings.calls().ask(memberId, writer, ANSWER_TIMEOUT_MILLIS, this::toldCluster, _ -> {});
+    }
 
-            @Override
-            public void failed(long from, boolean timedOut) {
-                // Contacted again, as long as there is time.
-            }
-        });
+    private void toldCluster(MessageReader body) {
+        long clusterId = body.readLong();
+        long epoch = body.readLong();
+        if (body.readBoolean()) {
+            TopologyCodec.read(body);
+        }
+        body.finish();
+        isIn(clusterId, epoch);
     }
 
     private void isIn(long clusterId, long epoch) {
@@ -172,20 +167,14 @@ final class Meeting {
         Calls.begin(writer, MessageType.INVITE);
         Member by = Objects.requireNonNull(ours.members().get(ours.indexOf(self)));
         new InviteMessage(ours.epoch(), by).write(writer);
-        boolean isSent = surroundings.calls().send(other, writer, ANSWER_TIMEOUT_MILLIS, new Calls.Callback() {
-            @Override
-            public void replied(long from, MessageType type, MessageReader body) {
-                String objection = InviteMessage.readReply(body);
-                if (!objection.isEmpty()) {
-                    end(new ChangeOutcome.Refused(whyNotThisNode + "; and that one cannot join this cluster: " + objection));
-                }
+        Consumer<MessageReader> replied = body -> {
+            String objection = InviteMessage.readReply(body);
+            if (!objection.isEmpty()) {
+                refused(whyNotThisNode + "; and that one cannot join this cluster: " + objection);
             }
-
-            @Override
-            public void failed(long from, boolean timedOut) {
-                // It may have heard it.
-            }
-        });
+        };
+        // A node that does not answer may have heard it all the same.
+        boolean isSent = surroundings.calls().ask(other, writer, ANSWER_TIMEOUT_MILLIS, replied, _ -> {});
         if (!isSent) {
             hasAsked = false;
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * proposes the next one. The owner passes on messages with {@link #request}, changes of links with {@link #linkUp} and
  * {@link #linkDown}, and epochs that it hears of with {@link #heardOfEpoch}.
  *
- * <p>Confined to the control loop, except {@link #ring}, {@link #ringForData}, {@link #isFrozen} and
+ * <p>Confined to the control loop, except {@link #ring}, {@link #isFrozen} and
  * {@link #whenRingChanged}, which are safe for concurrent use. Bounds: {@value PendingJoins#MAX_PENDING} nodes that
  * wait to be let in, {@value #MAX_CHANGES} changes.
  */
@@ -109,15 +109,6 @@ public final class Membership {
      */
     public boolean isFrozen() {
         return epochs.isFrozen();
-    }
-
-    /**
-     * The ring by which data may be read and written now; null when none may. To be asked inside whatever excludes
-     * writes from the question whether there are any data, at each write. Safe for concurrent use.
-     */
-    public @Nullable Ring ringForData() {
-        // In this order: a ring taken before could be of the epoch that a decision since has ended.
-        return isFrozen() ? null : epochs.ring();
     }
 
     /**

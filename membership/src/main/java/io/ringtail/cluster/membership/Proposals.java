@@ -12,14 +12,14 @@ import io.ringtail.cluster.register.Vote;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.transport.Calls;
-import java.io.IOException;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one proposal at a time, from the first ballot to the end, and again on top of what others have decided
- * meanwhile, at most {@value #MAX_RUNS} times. Carries the proposer's messages. Confined to the control loop.
+ * meanwhile, at most {@value #MAX_RUNS} times. Carries the proposer's messages, and tells
+ * {@link Epochs} what the votes say. Confined to the control loop.
  */
 final class Proposals {
     /** Epochs that others may be faster by before a proposal is given up. */
@@ -27,33 +27,19 @@ final class Proposals {
 
     static final long VOTE_TIMEOUT_MILLIS = 1_000;
 
-    /** Told of what the votes say beside the proposal's fate. */
-    interface Listener {
-        /** Others are being asked to accept it: it may be decided soon. */
-        void proposed(Topology topology);
-
-        /** The acceptor knows it already; nobody else does. */
-        void decidedHere(Topology topology);
-
-        /** It was decided elsewhere. */
-        void decidedElsewhere(Topology topology);
-
-        void heardOfEpoch(long memberId, long epoch);
-    }
-
     private final long self;
     private final Surroundings surroundings;
     private final Set<Flaw> flaws;
-    private final Listener listener;
+    private final Epochs epochs;
     private final MessageWriter writer = new MessageWriter();
     private boolean isRunning;
     private boolean isStopped;
 
-    Proposals(long self, Surroundings surroundings, Set<Flaw> flaws, Listener listener) {
+    Proposals(long self, Surroundings surroundings, Set<Flaw> flaws, Epochs epochs) {
         this.self = self;
         this.surroundings = surroundings;
         this.flaws = flaws;
-        this.listener = listener;
+        this.epochs = epochs;
     }
 
     boolean isRunning() {
@@ -114,7 +100,7 @@ final class Proposals {
                 // While the others vote.
                 surroundings.loop().execute(() -> {
                     surroundings.calls().flush();
-                    listener.proposed(value);
+                    epochs.proposed(value);
                 });
             }
         }
@@ -126,35 +112,30 @@ final class Proposals {
         }
 
         private void send(long memberId, Ballot ballot, boolean isAccept, boolean isFreeze) {
-            Calls.Callback callback = new Calls.Callback() {
-                @Override
-                public void replied(long from, MessageType type, MessageReader body) {
-                    if (isStopped) {
-                        return;
-                    }
-                    Vote vote;
-                    try {
-                        vote = Vote.read(body);
-                    } catch (MalformedMessageException e) {
-                        proposer.failed(ballot, isAccept, isFreeze);
-                        throw e;
-                    }
-                    if (vote.status() == Vote.Status.OLDER) {
-                        listener.heardOfEpoch(from, vote.epoch());
-                    }
-                    proposer.voted(from, ballot, isAccept, isFreeze, vote);
-                }
-
-                @Override
-                public void failed(long from, boolean timedOut) {
-                    if (!isStopped) {
-                        proposer.failed(ballot, isAccept, isFreeze);
-                    }
+            Consumer<Boolean> failed = _ -> {
+                if (!isStopped) {
+                    proposer.failed(ballot, isAccept, isFreeze);
                 }
             };
-            if (!surroundings.calls().send(memberId, writer, VOTE_TIMEOUT_MILLIS, callback)) {
+            Consumer<MessageReader> replied = body -> {
+                if (isStopped) {
+                    return;
+                }
+                Vote vote;
+                try {
+                    vote = Vote.read(body);
+                } catch (MalformedMessageException e) {
+                    proposer.failed(ballot, isAccept, isFreeze);
+                    throw e;
+                }
+                if (vote.status() == Vote.Status.OLDER) {
+                    epochs.heardOfEpoch(memberId, vote.epoch());
+                }
+                proposer.voted(memberId, ballot, isAccept, isFreeze, vote);
+            };
+            if (!surroundings.calls().ask(memberId, writer, VOTE_TIMEOUT_MILLIS, replied, failed)) {
                 // Not from within: the proposer is still sending.
-                surroundings.loop().execute(() -> callback.failed(memberId, false));
+                surroundings.loop().execute(() -> failed.accept(false));
             }
         }
 
@@ -181,11 +162,11 @@ final class Proposals {
             }
             boolean again = switch (outcome) {
                 case TopologyProposer.Outcome.Decided decided -> {
-                    listener.decidedHere(decided.topology());
+                    epochs.decidedHere(decided.topology());
                     yield !decided.isOwn();
                 }
                 case TopologyProposer.Outcome.Overtaken overtaken -> {
-                    listener.decidedElsewhere(overtaken.newer());
+                    epochs.learn(overtaken.newer());
                     yield true;
                 }
                 case TopologyProposer.Outcome.Unchanged unchanged -> false;
@@ -199,20 +180,5 @@ final class Proposals {
                 ended.accept(again ? new TopologyProposer.Outcome.NoMajority() : outcome);
             }
         }
-    }
-
-    /** Reads a prepare or an accept, whose type and id have been read, and votes on it. */
-    static Vote vote(TopologyAcceptor acceptor, MessageType type, MessageReader body) throws IOException {
-        long clusterId = body.readLong();
-        long epoch = body.readLong();
-        Ballot ballot = Ballot.read(body);
-        if (type == MessageType.PREPARE) {
-            boolean freeze = body.readBoolean();
-            body.finish();
-            return acceptor.prepare(clusterId, epoch, ballot, freeze);
-        }
-        Topology value = TopologyCodec.read(body);
-        body.finish();
-        return acceptor.accept(clusterId, epoch, ballot, value);
     }
 }

@@ -64,27 +64,7 @@ final class TopologyChanges {
         this.admission = new Admission(joins, listener, surroundings, this::joinAdded);
         this.seeds = new Seeds(settings.seeds(), surroundings.links());
         this.shareWish = new ShareWish(self, surroundings);
-        this.proposals = new Proposals(self, surroundings, settings.flaws(), new Proposals.Listener() {
-            @Override
-            public void proposed(Topology topology) {
-                epochs.proposed(topology);
-            }
-
-            @Override
-            public void decidedHere(Topology topology) {
-                epochs.decidedHere(topology);
-            }
-
-            @Override
-            public void decidedElsewhere(Topology topology) {
-                epochs.learn(topology);
-            }
-
-            @Override
-            public void heardOfEpoch(long memberId, long epoch) {
-                epochs.heardOfEpoch(memberId, epoch);
-            }
-        });
+        this.proposals = new Proposals(self, surroundings, settings.flaws(), epochs);
     }
 
     void start(long nowNanos) {
@@ -277,6 +257,53 @@ final class TopologyChanges {
             if (joins.add(wanted, decided -> {})) {
                 joinAdded();
             }
+        }
+    }
+
+    /**
+     * When a member that owns nothing asks for its share. It came in while some member did not answer, so that nothing
+     * could be moved; as long as the cluster may hold no data, it asks for all partitions to be assigned anew, more and
+     * more rarely, and not again in an epoch in which somebody was found to hold data. Confined to the control loop.
+     */
+    private static final class ShareWish {
+        private static final int MIN_PAUSE_MILLIS = 2_000;
+        private static final int MAX_PAUSE_MILLIS = 64_000;
+
+        private final long self;
+        private final Surroundings surroundings;
+        private int pauseMillis = MIN_PAUSE_MILLIS;
+        private long dueAtNanos;
+        private long inVainInEpoch;
+
+        ShareWish(long self, Surroundings surroundings) {
+            this.self = self;
+            this.surroundings = surroundings;
+        }
+
+        boolean isDue(Topology topology, long nowNanos) {
+            if (nowNanos - dueAtNanos < 0
+                    || topology.epoch() == inVainInEpoch
+                    || topology.members().size() > topology.partitions()
+                    || topology.transition().isLeaving(self)
+                    || Placement.ownsAny(topology, self)) {
+                return false;
+            }
+            if (!surroundings.holdsNoData().getAsBoolean()) {
+                isInVain(topology);
+                return false;
+            }
+            return true;
+        }
+
+        /** It has just been asked, or there was no reason to yet. */
+        void asked(long nowNanos) {
+            dueAtNanos = nowNanos + surroundings.nanosAndAsManyAtRandom(pauseMillis);
+            pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
+        }
+
+        /** Somebody holds data. */
+        void isInVain(Topology topology) {
+            inVainInEpoch = topology.epoch();
         }
     }
 }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Cuts one page off a scan over records. SCAN, LIST and hand-overs all page this way, and differ in their
  * {@link Projection}. A page ends when it has enough entries or bytes, or when it has looked at enough keys, so that a
- * range of unwanted records takes several short steps. The next page begins behind the last key that was looked at, which
- * need not be an entry. Nothing else is kept between pages.
+ * range of unwanted records takes several short steps. The next page begins behind the last key that was looked at,
+ * which need not be an entry. Nothing else is kept between pages.
  *
  * <pre>end of a page = more (1) · [ length, the last key looked at, when there is more ]</pre>
  *

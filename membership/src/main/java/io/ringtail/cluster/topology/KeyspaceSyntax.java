@@ -17,7 +17,7 @@ import java.util.Set;
  * cannot be written so. Pure functions.
  */
 public final class KeyspaceSyntax {
-    private static final String EMPTY_PREFIX = "\"\"";
+    static final String EMPTY_PREFIX = "\"\"";
 
     private KeyspaceSyntax() {}
 
@@ -72,18 +72,6 @@ public final class KeyspaceSyntax {
         }
         String first = text.strip().split("\\s+", 2)[0];
         return first.equals(EMPTY_PREFIX) ? "" : first;
-    }
-
-    /** The text that {@link #parse} reads as this keyspace, with any defaults that evict nothing. */
-    public static String format(Keyspace keyspace) {
-        return (keyspace.prefix().isEmpty() ? EMPTY_PREFIX : keyspace.prefix())
-                + " replication-factor " + keyspace.replication()
-                + " quorum " + (keyspace.sloppy() ? "sloppy" : "strict")
-                + " read-consistency " + keyspace.readLevel().name()
-                + " write-consistency " + keyspace.writeLevel().name()
-                + " conflict " + keyspace.conflict().text()
-                + (keyspace.eviction().equals(Eviction.NONE) ? "" : " maxmemory " + keyspace.eviction().bytesMax()
-                        + " maxmemory-policy " + keyspace.eviction().policy().text());
     }
 
     private static Replication replication(String prefix, String value) {

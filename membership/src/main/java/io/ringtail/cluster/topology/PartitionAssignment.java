@@ -108,33 +108,17 @@ public final class PartitionAssignment {
      * @return of each partition the index of its owner in {@code members}
      */
     public static int[] assign(Topology old, List<Member> members) {
-        return assign(carryOver(old, members), members);
+        int[] weights = members.stream().mapToInt(Member::weight).toArray();
+        return assigned(carryOver(old, members), members, weights, ReplicaLoads.REPLICAS).owners;
     }
 
     /**
-     * The owners once {@code members} are the members.
-     *
-     * @param oldOwners of each partition the index of its owner in {@code members}, or -1 when it is none of them
-     * @param members sorted by id, at least one
-     * @return of each partition the index of its owner in {@code members}
-     */
-    public static int[] assign(int[] oldOwners, List<Member> members) {
-        return assign(oldOwners, members, members.stream().mapToInt(Member::weight).toArray());
-    }
-
-    /**
-     * {@link #assign(int[], List)} by other weights than the members' own: 0 of one that is to own nothing, which keeps
-     * nothing either.
-     */
-    static int[] assign(int[] oldOwners, List<Member> members, int[] weights) {
-        return assigned(oldOwners, members, weights, ReplicaLoads.REPLICAS).owners;
-    }
-
-    /**
-     * {@link #assign(int[], List, int[])}; where that moves nothing and a member holds over {@value #MOST_OVER_PERCENT}
+     * {@link #assign} by other weights than the members' own: 0 of one that is to own nothing, which keeps nothing
+     * either. Where that moves nothing and a member holds over {@value #MOST_OVER_PERCENT}
      * % more than its share, replicas counted, exchanges that relieve it, as many as are handed over at a time. Called
      * again once those are made, and so on, it comes to an end: each exchange makes the members' loads more even.
      *
+     * @param oldOwners of each partition the index of its owner in {@code members}, or -1 when it is none of them
      * @param replication how many replicas keys have on this ring
      */
     static int[] assignEvenly(int[] oldOwners, List<Member> members, int[] weights, int replication) {

@@ -31,7 +31,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -234,7 +233,7 @@ final class SimulatedNodes {
         }
 
         void write() {
-            if (membership != null && membership.ringForData() != null) {
+            if (membership != null && !membership.isFrozen() && membership.ring() != null) {
                 hasData = true;
             }
         }

@@ -30,7 +30,7 @@ class KeyspaceSyntaxTest {
     @ValueSource(strings = {"cart: quorum strict", "cart: replication-factor dc2:2,dc1:3", "\"\" replication-factor 1", "{x} write-consistency 7", "s conflict siblings"})
     void formattedItIsReadTheSame(String text) {
         Keyspace keyspace = KeyspaceSyntax.parse(text, DEFAULTS);
-        assertThat(KeyspaceSyntax.parse(KeyspaceSyntax.format(keyspace), Keyspace.DEFAULT)).isEqualTo(keyspace);
+        assertThat(KeyspaceSyntax.parse(format(keyspace), Keyspace.DEFAULT)).isEqualTo(keyspace);
     }
 
     @ParameterizedTest
@@ -54,5 +54,17 @@ class KeyspaceSyntaxTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyspaceSyntax.parse(text.replace("' '", " "), DEFAULTS))
                 .withMessageContaining(named);
+    }
+
+    /** The text that {@link #parse} reads as this keyspace, with any defaults that evict nothing. */
+    private static String format(Keyspace keyspace) {
+        return (keyspace.prefix().isEmpty() ? KeyspaceSyntax.EMPTY_PREFIX : keyspace.prefix())
+                + " replication-factor " + keyspace.replication()
+                + " quorum " + (keyspace.sloppy() ? "sloppy" : "strict")
+                + " read-consistency " + keyspace.readLevel().name()
+                + " write-consistency " + keyspace.writeLevel().name()
+                + " conflict " + keyspace.conflict().text()
+                + (keyspace.eviction().equals(Eviction.NONE) ? "" : " maxmemory " + keyspace.eviction().bytesMax()
+                        + " maxmemory-policy " + keyspace.eviction().policy().text());
     }
 }

@@ -389,7 +389,8 @@ public final class AntiEntropy {
     private void compareNext(
             Ring ring, int partition, List<RepairJobs.Job> jobs, List<Comparison> known, Consumer<Comparisons> listener) {
         if (known.size() == jobs.size()) {
-            listener.accept(new Comparisons(here.leaves().hash(TreeNode.ofPartition(ring, partition), KeyClasses.ALL), known));
+            long root = here.leaves().hash(TreeNode.ofPartition(ring, partition), KeyClasses.ALL);
+            listener.accept(new Comparisons(root, known));
             return;
         }
         RepairJobs.Job job = jobs.get(known.size());

@@ -136,12 +136,7 @@ public final class HintDelivery {
 
     /** Whether anything is being read or waits for its acknowledgment. */
     public boolean isBusy() {
-        for (Delivery delivery : deliveries.values()) {
-            if (delivery.busy) {
-                return true;
-            }
-        }
-        return false;
+        return deliveries.values().stream().anyMatch(delivery -> delivery.busy);
     }
 
     // ---- what is to be done
@@ -152,11 +147,7 @@ public final class HintDelivery {
         }
         loop.schedule(this::tick, TICK_MILLIS);
         for (long target : store.targets()) {
-            Delivery delivery = deliveries.get(target);
-            if (delivery == null) {
-                delivery = new Delivery(target, loop.nanoTime());
-                deliveries.put(target, delivery);
-            }
+            Delivery delivery = deliveries.computeIfAbsent(target, _ -> new Delivery(target, loop.nanoTime()));
             if (!delivery.busy) {
                 consider(delivery);
             }
@@ -208,28 +199,24 @@ public final class HintDelivery {
         delivery.busy = true;
         byte[] after = delivery.after;
         boolean taken = loop.offload(() -> {
-            HintBatch batch = null;
-            IOException problem = null;
             try {
                 if (acknowledged != null) {
                     store.delete(acknowledged);
                 }
-                batch = store.read(delivery.target, after, BATCH_BYTES, purpose);
+                HintBatch batch = store.read(delivery.target, after, BATCH_BYTES, purpose);
                 store.deleteDropped(batch);
                 if (flaws.contains(Flaw.HINT_DELETED_EARLY)) {
                     store.delete(batch);
                 }
+                loop.execute(() -> ended(delivery, batch));
             } catch (IOException e) {
-                problem = e;
+                unreadable(delivery, e);
             } catch (OutOfMemoryError e) {
-                problem = new IOException("there is not enough memory now to read them", e);
+                unreadable(delivery, new IOException("there is not enough memory now to read them", e));
             } catch (RuntimeException e) {
                 // Or the target would stay busy for good.
-                problem = new IOException("they cannot be read: " + e, e);
+                unreadable(delivery, new IOException("they cannot be read: " + e, e));
             }
-            HintBatch read = batch;
-            IOException failure = problem;
-            loop.execute(() -> ended(delivery, read, failure));
         });
         if (!taken) {
             // Too much waits for threads that block. What was acknowledged and not deleted will be delivered again,
@@ -239,16 +226,18 @@ public final class HintDelivery {
         }
     }
 
-    private void ended(Delivery delivery, @Nullable HintBatch batch, @Nullable IOException failure) {
-        if (stopped) {
-            return;
-        }
-        if (batch == null || failure != null) {
-            if (failure != null) {
+    private void unreadable(Delivery delivery, IOException failure) {
+        loop.execute(() -> {
+            if (!stopped) {
                 listener.backgroundFailure("hints for member " + Long.toHexString(delivery.target), failure);
+                delivery.rewind();
+                pause(delivery);
             }
-            delivery.rewind();
-            pause(delivery);
+        });
+    }
+
+    private void ended(Delivery delivery, HintBatch batch) {
+        if (stopped) {
             return;
         }
         if (!batch.isEmpty()) {

@@ -15,11 +15,15 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,15 +238,10 @@ final class Confirmations {
     }
 
     void send(Outbox outbox) {
-        if (outbox.confirmationReads().count() == 0) {
-            return;
-        }
-        MessageWriter message = outbox.finishConfirmations(outbox.confirmationsEpoch, node.clock().nowHlc());
-        Batch batch = new Batch(outbox);
-        if (node.calls().send(outbox.memberId, message, node.options().readTimeoutMillis(), batch)) {
-            hedges.sent(batch);
-        } else {
-            node.loop().execute(() -> batch.failed(outbox.memberId, false));
+        int count = outbox.confirmationReads.count();
+        if (count > 0) {
+            Outbox.finish(outbox.confirmations, outbox.confirmationsEpoch, node.clock().nowHlc(), count);
+            new Batch(outbox).send(node, outbox.confirmations);
         }
     }
 
@@ -252,7 +251,7 @@ final class Confirmations {
 
         Batch(Outbox outbox) {
             hedges.super(outbox.memberId);
-            reads = outbox.confirmationReads().take();
+            reads = outbox.confirmationReads.take();
         }
 
         @Override
@@ -316,6 +315,57 @@ final class Confirmations {
             node.outboxes().beginTurn();
             ended(timedOut);
             doubtRest();
+        }
+    }
+
+    /**
+     * Members that are out of sync for many slots, as after their start. They could confirm few stamps, and each read
+     * that is not confirmed runs twice. So they are asked about keys for a while. Confined to the loop.
+     */
+    private static final class LaggingMembers {
+
+        private static final long AVOIDED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+        /** A member lags if it lacks the bases of so many reads, before {@link #READS_MAX} have been asked. */
+        private static final int UNKNOWN_MAX = 16;
+
+        private static final int READS_MAX = 256;
+
+        private static final class Tally {
+            int reads;
+            int unknown;
+            long avoidedUntilNanos;
+        }
+
+        private final Loop loop;
+        private final Map<Long, Tally> tallies = new HashMap<>();
+
+        LaggingMembers(Loop loop) {
+            this.loop = loop;
+        }
+
+        /** @param unknown how many of the reads had a base that the member lacks */
+        void count(long memberId, int reads, int unknown) {
+            if (unknown == 0 && tallies.isEmpty()) {
+                return;
+            }
+            Tally tally = tallies.computeIfAbsent(memberId, _ -> new Tally());
+            tally.reads += reads;
+            tally.unknown += unknown;
+            if (tally.unknown >= UNKNOWN_MAX && (long) tally.unknown * READS_MAX >= (long) UNKNOWN_MAX * tally.reads) {
+                tally.avoidedUntilNanos = loop.nanoTime() + AVOIDED_NANOS;
+                tally.reads = 0;
+                tally.unknown = 0;
+            } else if (tally.reads >= READS_MAX && !has(memberId)) {
+                tallies.remove(memberId);
+            } else if (tally.reads >= READS_MAX) {
+                tally.reads = 0;
+            }
+        }
+
+        boolean has(long memberId) {
+            Tally tally = tallies.isEmpty() ? null : tallies.get(memberId);
+            return tally != null && tally.avoidedUntilNanos != 0 && tally.avoidedUntilNanos - loop.nanoTime() > 0;
         }
     }
 }

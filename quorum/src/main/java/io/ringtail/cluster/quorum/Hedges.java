@@ -1,5 +1,6 @@
 package io.ringtail.cluster.quorum;
 
+import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import java.util.ArrayDeque;
@@ -22,6 +23,15 @@ final class Hedges {
 
         Asked(long memberId) {
             this.memberId = memberId;
+        }
+
+        /** Sends the request. If that is not possible it fails, but not from within this call. */
+        final void send(QuorumContext node, MessageWriter request) {
+            if (node.calls().send(memberId, request, node.options().readTimeoutMillis(), this)) {
+                sent(this);
+            } else {
+                loop.execute(() -> failed(memberId, false));
+            }
         }
 
         /** The member takes longer than usual. Called once at most. */

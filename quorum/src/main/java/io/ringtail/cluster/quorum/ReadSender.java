@@ -42,9 +42,9 @@ final class ReadSender {
         operation.note(operation.candidates[candidate], digestOnly ? "ask version" : "ask record", null);
         operation.asked(candidate, digestOnly);
         Outbox outbox = node.outboxes().of(operation.candidates[candidate]);
-        if (outbox.readsEpoch != operation.epoch) {
+        if (outbox.readEntries.epoch != operation.epoch) {
             sendAfterWrites(outbox);
-            outbox.planReadsOn(operation.epoch);
+            outbox.readEntries.epoch = operation.epoch;
         }
         add(outbox, operation, candidate, wantedFlags(operation, candidate) | strictFlag(operation));
     }
@@ -88,7 +88,7 @@ final class ReadSender {
     private void postWaiting(ReadOperation operation, int candidate, long memberId) {
         operation.note(memberId, "wait for disk", null);
         Outbox alone = new Outbox(memberId);
-        alone.planReadsOn(operation.epoch);
+        alone.readEntries.epoch = operation.epoch;
         alone.addRead(operation, candidate)
                 .writeByte(ReplicaFormat.ENTRY_MAY_BLOCK | wantedFlags(operation, candidate) | strictFlag(operation))
                 .writeKey(operation.key);
@@ -96,16 +96,15 @@ final class ReadSender {
     }
 
     void send(Outbox outbox) {
-        if (outbox.readCount == 0) {
+        Entries<ReadOperation> entries = outbox.readEntries;
+        if (entries.count == 0) {
             return;
         }
-        Batch batch = new Batch(outbox);
-        MessageWriter message = outbox.finishReads(node.clock().nowHlc());
-        if (node.calls().send(outbox.memberId, message, node.options().readTimeoutMillis(), batch)) {
-            hedges.sent(batch);
-        } else {
-            node.loop().execute(() -> batch.failed(outbox.memberId, false));
-        }
+        Batch batch = new Batch(outbox.memberId, entries);
+        MessageWriter message =
+                Outbox.finish(outbox.reads, entries.epoch, node.clock().nowHlc(), entries.count);
+        entries.clear();
+        batch.send(node, message);
         message.sent();
     }
 
@@ -117,12 +116,11 @@ final class ReadSender {
         /** How many the answer has dealt with already, should it turn out to make no sense. */
         private int handled;
 
-        Batch(Outbox outbox) {
-            hedges.super(outbox.memberId);
-            int count = outbox.readCount;
-            operations = Arrays.copyOf(outbox.readOperations, count);
-            candidates = Arrays.copyOf(outbox.readTargets, count);
-            attempts = Arrays.copyOf(outbox.readAttempts, count);
+        Batch(long memberId, Entries<ReadOperation> entries) {
+            hedges.super(memberId);
+            operations = Arrays.copyOf(entries.operations, entries.count);
+            candidates = Arrays.copyOf(entries.targets, entries.count);
+            attempts = Arrays.copyOf(entries.attempts, entries.count);
         }
 
         private boolean isAwaited(int index) {

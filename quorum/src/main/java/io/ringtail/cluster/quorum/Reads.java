@@ -5,6 +5,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,19 +30,8 @@ final class Reads {
     static final int MAX_BEGUN = 2048;
 
     /** A read that is not begun yet. */
-    private static final class Waiting {
-        final byte[] key;
-        final @Nullable ConsistencyLevel level;
-        final boolean leavesValue;
-        final ReadListener listener;
-
-        Waiting(Key key, @Nullable ConsistencyLevel level, boolean leavesValue, ReadListener listener) {
-            this.key = Arrays.copyOf(key.bytes(), key.size());
-            this.level = level;
-            this.leavesValue = leavesValue;
-            this.listener = listener;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Waiting(byte[] key, @Nullable ConsistencyLevel level, boolean leavesValue, ReadListener listener) {}
 
     final ReadSender sender;
     final ReadRepair repair;
@@ -76,7 +66,7 @@ final class Reads {
      */
     void read(Key key, @Nullable ConsistencyLevel level, boolean leavesValue, long nowNanos, ReadListener listener) {
         if (pendingCount >= MAX_BEGUN || !waiting.isEmpty()) {
-            waiting.add(new Waiting(key, level, leavesValue, listener));
+            waiting.add(new Waiting(Arrays.copyOf(key.bytes(), key.size()), level, leavesValue, listener));
         } else {
             begin(key, level, leavesValue, nowNanos, listener);
         }
@@ -363,23 +353,19 @@ final class Reads {
     private static String counts(ReadOperation read) {
         Requirement by = read.parts;
         if (by == null) {
-            return read.needed + " of " + read.replicas + " replicas"
-                    + (read.asked == null ? "" : Quota.where(read.asked, 0, read.datacenters))
-                    + " are needed to read, " + read.answered + " answered";
+            String where = read.asked == null ? "" : Quota.where(read.asked, 0, read.datacenters);
+            return counts(read.needed, read.replicas, where, read.answered);
         }
-        StringBuilder text = new StringBuilder();
+        StringJoiner text = new StringJoiner("; ");
         for (int part = 0; part < by.parts(); part++) {
-            text.append(part == 0 ? "" : "; ")
-                    .append(read.neededOf[part])
-                    .append(" of ")
-                    .append(by.replicas(part))
-                    .append(" replicas")
-                    .append(Quota.where(by, part, read.datacenters))
-                    .append(" are needed to read, ")
-                    .append(read.countOf(part, ReadOperation.ANSWERED))
-                    .append(" answered");
+            String where = Quota.where(by, part, read.datacenters);
+            text.add(counts(read.neededOf[part], by.replicas(part), where, read.countOf(part, ReadOperation.ANSWERED)));
         }
         return text.toString();
+    }
+
+    private static String counts(int needed, int replicas, String where, int answered) {
+        return needed + " of " + replicas + " replicas" + where + " are needed to read, " + answered + " answered";
     }
 
     /** Begins anew, with the value. */

@@ -19,7 +19,7 @@ final class RelayOutbox {
     /** A replica that the relay passes entries on to: which, by their index in the message. */
     static final class Other {
         final long memberId;
-        final WriteEntries entries = new WriteEntries();
+        final Entries<WriteOperation> entries = new Entries<>(WriteOperation[]::new);
         int[] indexes = new int[64];
 
         Other(long memberId) {
@@ -31,13 +31,13 @@ final class RelayOutbox {
                 indexes = Arrays.copyOf(indexes, 2 * indexes.length);
             }
             indexes[entries.count] = index;
-            entries.add(operation, target);
+            entries.add(operation, operation.attempt(), target);
         }
     }
 
     final long relayId;
     /** The relay's own part. */
-    final WriteEntries own = new WriteEntries();
+    final Entries<WriteOperation> own = new Entries<>(WriteOperation[]::new);
 
     private final List<Other> others = new ArrayList<>();
     private final MessageWriter entries = new MessageWriter();
@@ -55,7 +55,8 @@ final class RelayOutbox {
         if (own.count == 0) {
             entries.beginBare();
         }
-        own.add(operation, target);
+        own.epoch = operation.epoch();
+        own.add(operation, operation.attempt(), target);
         return entries;
     }
 

@@ -132,7 +132,7 @@ final class RelaySender {
             operation.body.writeTo(direct.addWrite(operation, target).writeByte(operation.entryFlags()));
             operation.note(batch.memberId, "send", "the relay has not passed it on");
         });
-        failed += direct.writes().count > 0 ? 1 : 0;
+        failed += direct.writeEntries.count > 0 ? 1 : 0;
         sender.send(direct, leftMillis);
     }
 }

@@ -33,7 +33,7 @@ final class WriteBatch implements Calls.Callback {
     WriteBatch(
             QuorumContext node,
             WriteAnswers answers,
-            WriteEntries entries,
+            Entries<WriteOperation> entries,
             long memberId,
             @Nullable Consumer<WriteBatch> bypass) {
         this.node = node;

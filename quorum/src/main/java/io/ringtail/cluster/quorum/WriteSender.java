@@ -23,7 +23,7 @@ final class WriteSender {
         Outbox outbox = node.outboxes().of(operation.tally.member(target));
         boolean goesAlone = standsFor == 0 && operation.body.chunk().isMessage;
         // A message has one epoch, and earlier writes stay ahead of a large one.
-        if (goesAlone || outbox.writes().epoch != operation.epoch()) {
+        if (goesAlone || outbox.writeEntries.epoch != operation.epoch()) {
             send(outbox);
         }
         operation.note(
@@ -52,8 +52,8 @@ final class WriteSender {
     /** Sends the message that a large record is encoded in. On a full link it tries again, up to the deadline. */
     private void sendAlone(WriteOperation operation, int target) {
         long memberId = operation.tally.member(target);
-        WriteEntries entry = new WriteEntries();
-        entry.add(operation, target);
+        Entries<WriteOperation> entry = new Entries<>(WriteOperation[]::new);
+        entry.add(operation, operation.attempt(), target);
         WriteBatch batch = new WriteBatch(node, answers, entry, memberId, null);
         MessageWriter message = operation.body.messageWith(operation.entryFlags());
         Outbox.finish(message, operation.epoch(), node.clock().nowHlc(), 1);
@@ -79,12 +79,13 @@ final class WriteSender {
     }
 
     void send(Outbox outbox, long timeoutMillis) {
-        WriteEntries entries = outbox.writes();
+        Entries<WriteOperation> entries = outbox.writeEntries;
         if (entries.count == 0) {
             return;
         }
         WriteBatch batch = new WriteBatch(node, answers, entries, outbox.memberId, null);
-        MessageWriter message = outbox.finishWrites(entries.epoch, node.clock().nowHlc());
+        MessageWriter message =
+                Outbox.finish(outbox.writes, entries.epoch, node.clock().nowHlc(), entries.count);
         entries.clear();
         if (!trySend(message, timeoutMillis, batch)) {
             // One of the operations may be in the middle of its plan, so they are told later.

@@ -12,6 +12,7 @@ import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * The times through which this node is closed, whole and settled, as the {@linkplain io.ringtail.cluster.settle
@@ -224,8 +225,13 @@ public final class SettledTimes implements TombstoneRule {
         return header.isCollection() ? later(forgottenThrough(header), member.maxHlc()) : NEVER;
     }
 
-    private static long later(long a, long b) {
+    static long later(long a, long b) {
         return Long.compareUnsigned(a, b) > 0 ? a : b;
+    }
+
+    /** The earliest of some times; {@link #NEVER} if there is none. */
+    static long earliest(LongStream times) {
+        return times.reduce(NEVER, (a, b) -> Long.compareUnsigned(a, b) < 0 ? a : b);
     }
 
     /** Whether nothing is to be told of a record any more. Costs two looks at it when it is a value without an end. */

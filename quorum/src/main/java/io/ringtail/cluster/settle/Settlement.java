@@ -141,13 +141,8 @@ public final class Settlement implements Books {
      * For any thread.
      */
     public long settledEverywhere() {
-        SettledTimes.ByPartition known = times.byPartition();
-        long least = -1;
-        for (long settled : known.settled()) {
-            // Of partitions of others it is known as well.
-            least = Long.compareUnsigned(settled, least) < 0 ? settled : least;
-        }
-        return least;
+        // Of partitions of others it is known as well.
+        return SettledTimes.earliest(Arrays.stream(times.byPartition().settled()));
     }
 
     @Override
@@ -172,10 +167,7 @@ public final class Settlement implements Books {
         boolean comparable = before != null
                 && keepersBefore.length == partitions
                 && before.topology().keyspaces().equals(adopted.topology().keyspaces());
-        for (int partition = 0; partition < partitions; partition++) {
-            if (before == null || !comparable) {
-                continue;
-            }
+        for (int partition = 0; before != null && comparable && partition < partitions; partition++) {
             if (Arrays.binarySearch(keepersNow[partition], selfId) >= 0 && keepsNoMore(before, adopted, partition)) {
                 // Another node may have it now. What is that old and not here was superseded.
                 whole[partition] = known.whole()[partition];
@@ -235,13 +227,9 @@ public final class Settlement implements Books {
     private void raise(Ring by, long[] whole, long through) {
         for (int partition = 0; partition < whole.length; partition++) {
             if (Arrays.binarySearch(keepers[partition], selfId) >= 0 && keepsNoMore(by, by, partition)) {
-                whole[partition] = later(whole[partition], through);
+                whole[partition] = SettledTimes.later(whole[partition], through);
             }
         }
-    }
-
-    private static long later(long a, long b) {
-        return Long.compareUnsigned(a, b) >= 0 ? a : b;
     }
 
     // ---- period by period
@@ -318,23 +306,22 @@ public final class Settlement implements Books {
 
     /** Keeps numbers on the disk, then goes on; when that fails it does not, and the next time is another try. */
     private void keep(Map<Long, Long> numbers, Runnable kept) {
-        keeping = loop.offload(() -> {
-            boolean done;
-            try {
-                store.keep(numbers);
-                done = true;
-            } catch (IOException e) {
-                listener.backgroundFailure("noting how far replicas are settled", e);
-                done = false;
+        keeping = loop.offload(() -> tryKeep(numbers), isKept -> {
+            keeping = false;
+            if (isKept && !stopped) {
+                kept.run();
             }
-            boolean isKept = done;
-            loop.execute(() -> {
-                keeping = false;
-                if (isKept && !stopped) {
-                    kept.run();
-                }
-            });
         });
+    }
+
+    private boolean tryKeep(Map<Long, Long> numbers) {
+        try {
+            store.keep(numbers);
+            return true;
+        } catch (IOException e) {
+            listener.backgroundFailure("noting how far replicas are settled", e);
+            return false;
+        }
     }
 
     // ---- what the others say
@@ -349,10 +336,8 @@ public final class Settlement implements Books {
         SettledTimes.ByPartition known = times.byPartition();
         long[] settled = null;
         for (int partition = 0; partition < keepers.length; partition++) {
-            long least = -1;
-            for (int member : keeperIndexes[partition]) {
-                least = Long.compareUnsigned(heard.wholeOf[member], least) < 0 ? heard.wholeOf[member] : least;
-            }
+            long least = SettledTimes.earliest(
+                    Arrays.stream(keeperIndexes[partition]).mapToLong(member -> heard.wholeOf[member]));
             if (isHandedOver(now, partition)) {
                 // Whoever is given it must come to have all that hides what it may have: nothing more of that is
                 // forgotten meanwhile.
@@ -388,18 +373,11 @@ public final class Settlement implements Books {
         for (MemberState state : states.get()) {
             int index = now.topology().indexOf(state.id());
             if (index >= 0) {
-                note(state.id() == selfId ? said : state.report().settled(), now.epoch(), index, closedOf, wholeOf);
+                Settled told = state.id() == selfId ? said : state.report().settled();
+                closedOf[index] = told.closed();
+                wholeOf[index] = told.wholeEpoch() == now.epoch() ? told.whole() : 0;
             }
         }
-        long least = -1;
-        for (long closed : closedOf) {
-            least = Long.compareUnsigned(closed, least) < 0 ? closed : least;
-        }
-        return new Heard(least, wholeOf);
-    }
-
-    private static void note(Settled told, long epoch, int index, long[] closedOf, long[] wholeOf) {
-        closedOf[index] = told.closed();
-        wholeOf[index] = told.wholeEpoch() == epoch ? told.whole() : 0;
+        return new Heard(SettledTimes.earliest(Arrays.stream(closedOf)), wholeOf);
     }
 }

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.transfer;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.Store;
@@ -11,6 +12,7 @@ import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,9 @@ final class Handover {
         COMPARED
     }
 
+    /** What all hand-overs of a node work with. The listener hears of pages that cannot be read. */
+    record Means(Loop loop, RecordCarrier carrier, StoreListener listener, Set<Flaw> flaws) {}
+
     /** What it needs of {@link Transfers}. */
     interface Owner {
         Store store();
@@ -67,8 +72,6 @@ final class Handover {
         Ring ring();
 
         boolean mayHaveForgotten(int partition);
-
-        RecordCarrier carrier();
 
         /** Whether so many bytes may go now, by the limit of the rate; else {@link #resume} is called when they may. */
         boolean mayCarry(Handover asking);
@@ -85,14 +88,10 @@ final class Handover {
 
         /** The member refused a record for its time. */
         void tooFarAhead(Handover heldUp, long recordHlc);
-
-        StoreListener listener();
-
-        /** The flaw. */
-        boolean skipsLastPage();
     }
 
     private final Owner owner;
+    private final Means means;
     private final Loop loop;
     final int partition;
     final long target;
@@ -118,11 +117,12 @@ final class Handover {
     private long pageBegunNanos;
     private long backoffMillis = BACKOFF_MIN_MILLIS;
 
-    Handover(Owner owner, Loop loop, int partition, long target, int turn) {
+    Handover(Owner owner, Means means, int partition, long target, int turn) {
         this.turn = turn;
         this.hashes = turn == 0 ? Hashes.COMPARED : Hashes.WANTED;
         this.owner = owner;
-        this.loop = loop;
+        this.means = means;
+        this.loop = means.loop;
         this.partition = partition;
         this.target = target;
         this.notBeforeNanos = loop.nanoTime();
@@ -186,7 +186,7 @@ final class Handover {
 
     private void askForHashes() {
         hashes = Hashes.AWAITED;
-        owner.carrier().differing(target, partition, differing -> {
+        means.carrier.differing(target, partition, differing -> {
             boolean wasAwaited = hashes == Hashes.AWAITED;
             hashes = differing == null ? Hashes.UNAVAILABLE : Hashes.COMPARED;
             stretches = differing;
@@ -203,7 +203,7 @@ final class Handover {
     }
 
     private void writeNothing() {
-        owner.carrier().write(target, owner.ring().epoch(), TransferPage.EMPTY, new BitSet(), (written, index) -> {
+        means.carrier.write(target, owner.ring().epoch(), TransferPage.EMPTY, new BitSet(), (written, index) -> {
             done = written == RecordCarrier.Written.TAKEN && !cancelled;
             stepEnded(done);
         });
@@ -232,7 +232,7 @@ final class Handover {
         loop.execute(() -> {
             begunHlc = latestHlc;
             if (!cancelled) {
-                owner.carrier().clear(target, owner.ring().epoch(), floors, this::cleared);
+                means.carrier.clear(target, owner.ring().epoch(), floors, this::cleared);
             }
         });
     }
@@ -245,41 +245,35 @@ final class Handover {
     private void readPage(@Nullable TokenRanges differing) {
         Ring ring = owner.ring();
         TokenRanges wanted = differing != null ? differing : new TokenRanges.Builder().add(ring.firstToken(partition), ring.lastToken(partition)).build();
-        TransferPage page = null;
-        IOException problem = null;
         int index = ring.topology().indexOf(target);
-        try {
-            if (index >= 0) {
-                page = TransferPage.read(owner.store(), ring, partition, index, wanted, after);
-            }
-        } catch (IOException e) {
-            problem = e;
-        } catch (UncheckedIOException e) {
-            problem = e.getCause();
+        if (index < 0) {
+            loop.execute(() -> stepEnded(false));
+            return;
         }
-        TransferPage read = page;
-        IOException failure = problem;
-        loop.execute(() -> {
-            if (failure != null) {
-                owner.listener().backgroundFailure("handing over partition " + partition, failure);
-            }
-            if (read == null) {
-                stepEnded(false);
-            } else {
-                compare(ring, read);
-            }
-        });
+        try {
+            TransferPage page = TransferPage.read(owner.store(), ring, partition, index, wanted, after);
+            loop.execute(() -> compare(ring, page));
+        } catch (IOException e) {
+            loop.execute(() -> unreadable(e));
+        } catch (UncheckedIOException e) {
+            loop.execute(() -> unreadable(e.getCause()));
+        }
+    }
+
+    private void unreadable(IOException cause) {
+        means.listener.backgroundFailure("handing over partition " + partition, cause);
+        stepEnded(false);
     }
 
     private void compare(Ring ring, TransferPage page) {
         if (cancelled) {
             return;
         }
-        if (page.count() == 0 || (page.last() == null && owner.skipsLastPage())) {
+        if (page.count() == 0 || (page.last() == null && means.flaws.contains(Flaw.TRANSFER_CUT_SHORT))) {
             reached(page);
             return;
         }
-        owner.carrier().compare(target, ring.epoch(), page, differing -> {
+        means.carrier.compare(target, ring.epoch(), page, differing -> {
             if (differing == null) {
                 stepEnded(false);
             } else if (differing.isEmpty()) {
@@ -296,7 +290,7 @@ final class Handover {
         }
         long bytes = differing.stream().mapToLong(page::bytes).sum();
         owner.carried(differing.cardinality(), bytes);
-        owner.carrier().write(target, ring.epoch(), page, differing, (written, index) -> {
+        means.carrier.write(target, ring.epoch(), page, differing, (written, index) -> {
             heldUp = written == RecordCarrier.Written.TOO_FAR_AHEAD;
             switch (written) {
                 case TAKEN -> reached(page);

@@ -73,9 +73,7 @@ public final class Transfers {
 
     private final Store store;
     private final Loop loop;
-    private final RecordCarrier carrier;
-    private final StoreListener listener;
-    private final Set<Flaw> flaws;
+    private final Handover.Means means;
     private final MessageWriter writer = new MessageWriter();
     private final LongSupplier hintsWaiting;
     /** All there are. Sorted, as the others, so that a simulation always goes the same way. */
@@ -131,11 +129,6 @@ public final class Transfers {
         }
 
         @Override
-        public RecordCarrier carrier() {
-            return carrier;
-        }
-
-        @Override
         public boolean mayCarry(Handover asking) {
             return !stopped && rate.isOpen(loop.nanoTime());
         }
@@ -171,16 +164,6 @@ public final class Transfers {
         public void tooFarAhead(Handover refused, long recordHlc) {
             complain(refused, recordHlc);
         }
-
-        @Override
-        public boolean skipsLastPage() {
-            return flaws.contains(Flaw.TRANSFER_CUT_SHORT);
-        }
-
-        @Override
-        public StoreListener listener() {
-            return listener;
-        }
     };
 
     /**
@@ -201,10 +184,8 @@ public final class Transfers {
         this.store = store;
         this.ring = ring;
         this.loop = loop;
-        this.carrier = carrier;
-        this.flaws = flaws;
+        this.means = new Handover.Means(loop, carrier, listener, flaws);
         this.hintsWaiting = hintsWaiting;
-        this.listener = listener;
         this.rateNanos = loop.nanoTime();
         this.rate = new TokenBucket(bytesPerSecond, 2 * TICK_MILLIS, CONCURRENT * (long) TransferPage.MAX_BYTES, rateNanos);
     }
@@ -237,7 +218,7 @@ public final class Transfers {
         // What was sent by other keyspaces need not be all that is to be sent by these.
         wanted(now).forEach((job, turn) -> {
             if (!handovers.containsKey(job)) {
-                Handover begun = new Handover(owner, loop, job.partition(), job.target(), turn);
+                Handover begun = new Handover(owner, means, job.partition(), job.target(), turn);
                 handovers.put(job, begun);
                 waiting.add(begun);
             }
@@ -321,7 +302,7 @@ public final class Transfers {
         if (!hasComplained || now - complainedNanos >= TimeUnit.MILLISECONDS.toNanos(COMPLAINT_MILLIS)) {
             hasComplained = true;
             complainedNanos = now;
-            listener.backgroundFailure(
+            means.listener().backgroundFailure(
                     "handing over partition " + refused.partition + " to node " + String.format(Locale.ROOT, "%012x", refused.target),
                     new IOException("a record of it has the time " + Instant.ofEpochMilli(HybridLogicalClock.millis(recordHlc))
                             + ", further ahead of that node's clock than its clock-drift-max; it is tried again until it is not"));

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HandoverTest {
     private final ManualLoop loop = new ManualLoop();
     private final KnownCarrier carrier = new KnownCarrier(loop, 4);
+    private final Handover.Means means = new Handover.Means(loop, carrier, StoreListener.NONE, Set.of());
     private final List<String> told = new ArrayList<>();
     private Store store;
     /** How often the store is asked for until that fails; by a programming error, say. */
@@ -63,11 +64,6 @@ class HandoverTest {
         }
 
         @Override
-        public RecordCarrier carrier() {
-            return carrier;
-        }
-
-        @Override
         public boolean mayCarry(Handover asking) {
             return true;
         }
@@ -94,16 +90,6 @@ class HandoverTest {
         public void tooFarAhead(Handover heldUp, long recordHlc) {
             told.add("too far ahead");
         }
-
-        @Override
-        public StoreListener listener() {
-            return StoreListener.NONE;
-        }
-
-        @Override
-        public boolean skipsLastPage() {
-            return false;
-        }
     };
 
     @BeforeEach
@@ -123,7 +109,7 @@ class HandoverTest {
 
     @Test
     void clearingsAreToldBeforeTheFirstPage() {
-        Handover handover = new Handover(owner, loop, 0, 2, 0);
+        Handover handover = new Handover(owner, means, 0, 2, 0);
         handover.resume();
         loop.pass(10);
         assertThat(carrier.sent).containsExactly("clear 2");
@@ -157,7 +143,7 @@ class HandoverTest {
     }
 
     private void handOver(int turn) {
-        Handover handover = new Handover(owner, loop, 0, 2, turn);
+        Handover handover = new Handover(owner, means, 0, 2, turn);
         handover.resume();
         loop.pass(100);
         assertThat(handover.isDone()).isTrue();
@@ -208,7 +194,7 @@ class HandoverTest {
         fill(partition());
         carrier.comparesNoHashes = true;
         carrier.written = RecordCarrier.Written.FAILED;
-        Handover handover = new Handover(owner, loop, 0, 2, 1);
+        Handover handover = new Handover(owner, means, 0, 2, 1);
         handover.resume();
         loop.pass(200);
         carrier.comparesNoHashes = false;
@@ -226,7 +212,7 @@ class HandoverTest {
         restNanos = 1_000_000_000;
         carrier.differing = TokenRanges.NONE;
         carrier.hashesMillis = 3_500;
-        Handover handover = new Handover(owner, loop, 0, 2, 1);
+        Handover handover = new Handover(owner, means, 0, 2, 1);
         handover.resume();
         loop.pass(1_900);
         assertThat(carrier.compared).isEmpty();
@@ -239,7 +225,7 @@ class HandoverTest {
     void aHandOverDoesNotRestForWhatClientsHaveWrittenSinceItBegan() {
         fill(partition());
         restNanos = 1_000_000_000;
-        Handover handover = new Handover(owner, loop, 0, 2, 0);
+        Handover handover = new Handover(owner, means, 0, 2, 0);
         handover.resume();
         loop.pass(900);
         assertThat(carrier.compared).hasSize(TransferPage.MAX_RECORDS);
@@ -253,7 +239,7 @@ class HandoverTest {
     void itIsNotDoneBeforeTheMemberTakesWrites() {
         carrier.differing = TokenRanges.NONE;
         carrier.written = RecordCarrier.Written.FAILED;
-        Handover handover = new Handover(owner, loop, 0, 2, 1);
+        Handover handover = new Handover(owner, means, 0, 2, 1);
         handover.resume();
         loop.pass(200);
         assertThat(handover.isDone()).isFalse();
@@ -270,7 +256,7 @@ class HandoverTest {
     @ValueSource(ints = {0, 2, 3})
     void aStepThatCrashesEndsAndIsTriedAgainAfterAPause(int after) {
         crashesAfter = after;
-        Handover handover = new Handover(owner, loop, 0, 2, 0);
+        Handover handover = new Handover(owner, means, 0, 2, 0);
         handover.resume();
         assertThatThrownBy(() -> loop.pass(10)).as("whoever runs it sees it").hasMessage("a mistake");
         loop.pass(10);
@@ -290,7 +276,7 @@ class HandoverTest {
     @Test
     void pausesDoubleUntilSomethingWorks() {
         carrier.failing.add(2L);
-        Handover handover = new Handover(owner, loop, 0, 2, 0);
+        Handover handover = new Handover(owner, means, 0, 2, 0);
         List<Long> pausedAt = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
             handover.resume();

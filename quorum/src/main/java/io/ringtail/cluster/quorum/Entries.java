@@ -1,19 +1,26 @@
 package io.ringtail.cluster.quorum;
 
 import java.util.Arrays;
+import java.util.function.IntFunction;
 
-/** The entries of a message with records, in their order: which operation's target each is. Confined to the loop. */
-final class WriteEntries {
-    WriteOperation[] operations = new WriteOperation[64];
-    byte[] targets = new byte[64];
+/** The entries of a message, in their order: which operation's target each is. Confined to the loop. */
+final class Entries<O> {
+    private static final int FIRST_CAPACITY = 64;
+
+    O[] operations;
+    byte[] targets = new byte[FIRST_CAPACITY];
     /**
      * The attempts that the entries belong to: until the message goes, an operation may have ended and become another.
      */
-    int[] attempts = new int[64];
+    int[] attempts = new int[FIRST_CAPACITY];
 
     int count;
     /** The epoch whose ring the entries were planned on. A message has only one. */
     long epoch;
+
+    Entries(IntFunction<O[]> newArray) {
+        operations = newArray.apply(FIRST_CAPACITY);
+    }
 
     void clear() {
         // Operations that the pool has no room for must not stay alive here.
@@ -21,15 +28,14 @@ final class WriteEntries {
         count = 0;
     }
 
-    void add(WriteOperation operation, int target) {
+    void add(O operation, int attempt, int target) {
         if (count == operations.length) {
             operations = Arrays.copyOf(operations, 2 * count);
             targets = Arrays.copyOf(targets, 2 * count);
             attempts = Arrays.copyOf(attempts, 2 * count);
         }
         operations[count] = operation;
-        epoch = operation.epoch();
-        attempts[count] = operation.attempt();
+        attempts[count] = attempt;
         targets[count++] = (byte) target;
     }
 }
