@@ -14,30 +14,19 @@ import java.util.stream.IntStream;
 final class ClockSamples {
     private static final long NONE = Long.MIN_VALUE;
     private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final IntPredicate EVERYBODY = peer -> true;
 
     private long[] baseMillis = new long[0];
     /** The latest sample of each peer whose answer came soon, so that its error is small. */
     private long[] exactBaseMillis = new long[0];
 
-    /** Starts over, with so many peers. */
-    void reset(int peers) {
-        baseMillis = new long[peers];
-        Arrays.fill(baseMillis, NONE);
-        exactBaseMillis = baseMillis.clone();
-    }
-
     /** The samples by new indexes; one that was not there is negative in {@code oldIndexes}. */
     void rearrange(int[] oldIndexes) {
-        long[] old = baseMillis;
-        long[] oldExact = exactBaseMillis;
-        reset(oldIndexes.length);
-        for (int i = 0; i < oldIndexes.length; i++) {
-            if (oldIndexes[i] >= 0) {
-                baseMillis[i] = old[oldIndexes[i]];
-                exactBaseMillis[i] = oldExact[oldIndexes[i]];
-            }
-        }
+        baseMillis = rearranged(baseMillis, oldIndexes);
+        exactBaseMillis = rearranged(exactBaseMillis, oldIndexes);
+    }
+
+    private static long[] rearranged(long[] samples, int[] oldIndexes) {
+        return Arrays.stream(oldIndexes).mapToLong(old -> old < 0 ? NONE : samples[old]).toArray();
     }
 
     /** The peer's clock stood at {@code peerMillis} about half way between the two times. */
@@ -49,19 +38,18 @@ final class ClockSamples {
     }
 
     long[] exactBases(IntPredicate counts) {
-        return IntStream.range(0, exactBaseMillis.length)
-                .filter(peer -> exactBaseMillis[peer] != NONE && counts.test(peer))
-                .mapToLong(peer -> exactBaseMillis[peer])
+        return known(exactBaseMillis, counts);
+    }
+
+    private static long[] known(long[] samples, IntPredicate counts) {
+        return IntStream.range(0, samples.length)
+                .filter(peer -> samples[peer] != NONE && counts.test(peer))
+                .mapToLong(peer -> samples[peer])
                 .toArray();
     }
 
     boolean hasAny() {
-        for (long base : baseMillis) {
-            if (base != NONE) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.stream(baseMillis).anyMatch(base -> base != NONE);
     }
 
     /**
@@ -70,26 +58,18 @@ final class ClockSamples {
      * that disagree the one that agrees with this node is the likelier.
      */
     long offsetMillis(long wallMillis, long nowNanos, IntPredicate counts) {
-        long ownBase = wallMillis - nowNanos / NANOS_PER_MILLI;
-        long[] offsets = new long[baseMillis.length];
-        int count = 0;
-        for (int i = 0; i < baseMillis.length; i++) {
-            if (baseMillis[i] != NONE && counts.test(i)) {
-                offsets[count++] = ownBase - baseMillis[i];
-            }
+        long[] bases = known(baseMillis, counts);
+        if (bases.length == 0) {
+            // Cut off from all: what they said last is as good a judge of this clock as ever, and better than none.
+            bases = known(baseMillis, _ -> true);
         }
-        for (int i = 0; i < baseMillis.length && counts != EVERYBODY && count == 0; i++) {
-            if (baseMillis[i] != NONE) {
-                // Cut off from all: what they said last is as good a judge of this clock as ever, and better than none.
-                return offsetMillis(wallMillis, nowNanos, EVERYBODY);
-            }
-        }
-        if (count == 0) {
+        if (bases.length == 0) {
             return 0;
         }
-        Arrays.sort(offsets, 0, count);
-        long low = offsets[(count - 1) / 2];
-        long high = offsets[count / 2];
+        long ownBase = wallMillis - nowNanos / NANOS_PER_MILLI;
+        long[] offsets = Arrays.stream(bases).map(base -> ownBase - base).sorted().toArray();
+        long low = offsets[(offsets.length - 1) / 2];
+        long high = offsets[offsets.length / 2];
         return Math.abs(low) <= Math.abs(high) ? low : high;
     }
 }

@@ -200,7 +200,7 @@ public final class Membership {
         propose(now -> AskedChange.without(now, memberId), false, answer);
     }
 
-    /** Makes this member a cluster of its own, with its data and keyspaces: see {@link Secession}. */
+    /** Makes this member a cluster of its own, with its data and keyspaces. */
     public ChangeOutcome secede() {
         return changes.secede();
     }

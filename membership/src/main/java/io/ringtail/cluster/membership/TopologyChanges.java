@@ -8,6 +8,7 @@ import io.ringtail.cluster.topology.Topology;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -29,6 +30,12 @@ final class TopologyChanges {
 
     private static final int THAW_MILLIS = 1_000;
     private static final int OWN_UPDATE_MILLIS = 1_000;
+
+    /**
+     * After a secession the old cluster may have gone on unseen. Its requests that are still under way must be
+     * stale here, so the new epoch is far beyond its epochs.
+     */
+    private static final long EPOCHS_SKIPPED = 1_000_000;
 
     private final MembershipSettings settings;
     private final Surroundings surroundings;
@@ -117,7 +124,7 @@ final class TopologyChanges {
                 || current.decided().indexOf(self) < 0) {
             return new ChangeOutcome.Refused("this node is not a member of a cluster");
         }
-        Topology own = Secession.of(current.decided(), settings.self(), surroundings.random());
+        Topology own = seceded(current.decided());
         try {
             current.secede(own);
         } catch (IOException e) {
@@ -127,6 +134,25 @@ final class TopologyChanges {
         listener.seceded(own);
         epochs.publish(own);
         return new ChangeOutcome.Decided(own);
+    }
+
+    /**
+     * The topology with which a survivor goes on alone when its cluster has lost the majority for good.
+     *
+     * <p>No quorum has decided it, so it must not pass for an epoch of the old cluster. It is the first topology of a
+     * cluster with another id, and nodes of different clusters refuse each other in the handshake.
+     */
+    private Topology seceded(Topology old) {
+        Member known = old.members().get(old.indexOf(self));
+        Member survivor = settings.self().withWeight(known.weight()).withDatacenter(known.datacenter());
+        return new Topology(
+                        surroundings.random().nextLong(1, Long.MAX_VALUE),
+                        old.clusterName(),
+                        old.epoch() + EPOCHS_SKIPPED,
+                        List.of(survivor),
+                        new int[old.partitions()],
+                        old.keyspaces())
+                .placed();
     }
 
     private Topology understood(Topology now, Topology next) {

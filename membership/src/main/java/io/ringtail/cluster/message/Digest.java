@@ -84,39 +84,28 @@ public final class Digest {
             return;
         }
         out.writeByte(flags);
-        if (flags == FLAG_CAUSAL) {
-            out.writeLong(hlc).writeLong(actor).writeLong(expiryHlc).writeLong(expiryActor);
-            return;
-        }
-        if ((flags & Record.FLAG_VALUE) != 0) {
+        if ((flags & (Record.FLAG_VALUE | FLAG_CAUSAL)) != 0) {
             out.writeLong(hlc).writeLong(actor);
         }
-        if ((flags & Record.FLAG_EXPIRY) != 0) {
+        if ((flags & (Record.FLAG_EXPIRY | FLAG_CAUSAL)) != 0) {
             out.writeLong(expiryHlc).writeLong(expiryActor);
         }
     }
 
     public Digest read(MessageReader in) {
         flags = in.readByte();
-        if (flags == FLAG_CAUSAL) {
-            hlc = in.readLong();
-            actor = in.readLong();
-            expiryHlc = in.readLong();
-            expiryActor = in.readLong();
-            return this;
-        }
-        if ((flags & ~(Record.FLAG_VALUE | Record.FLAG_TOMBSTONE | Record.FLAG_EXPIRY)) != 0) {
+        if (flags != FLAG_CAUSAL && (flags & ~(Record.FLAG_VALUE | Record.FLAG_TOMBSTONE | Record.FLAG_EXPIRY)) != 0) {
             throw new MalformedMessageException("digest with flags " + flags);
         }
         hlc = 0;
         actor = 0;
         expiryHlc = 0;
         expiryActor = 0;
-        if ((flags & Record.FLAG_VALUE) != 0) {
+        if ((flags & (Record.FLAG_VALUE | FLAG_CAUSAL)) != 0) {
             hlc = in.readLong();
             actor = in.readLong();
         }
-        if ((flags & Record.FLAG_EXPIRY) != 0) {
+        if ((flags & (Record.FLAG_EXPIRY | FLAG_CAUSAL)) != 0) {
             expiryHlc = in.readLong();
             expiryActor = in.readLong();
         }

@@ -3,6 +3,7 @@ package io.ringtail.cluster.topology;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A keyspace as people write it in the configuration, after the word {@code keyspace}:
@@ -38,24 +39,25 @@ public final class KeyspaceSyntax {
         String size = null;
         String policy = null;
         Set<String> seen = new HashSet<>();
+        String where = "keyspace " + words[0] + ": ";
         for (int i = 1; i < words.length; i += 2) {
             String name = words[i].toLowerCase(Locale.ROOT);
             if (i + 1 == words.length) {
-                throw new IllegalArgumentException("keyspace " + words[0] + ": '" + words[i] + "' without a value");
+                throw new IllegalArgumentException(where + "'" + words[i] + "' without a value");
             }
             if (!seen.add(name)) {
-                throw new IllegalArgumentException("keyspace " + words[0] + ": '" + words[i] + "' is there twice");
+                throw new IllegalArgumentException(where + "'" + words[i] + "' is there twice");
             }
             String value = words[i + 1];
             switch (name) {
-                case "replication-factor" -> replication = replication(words[0], value);
+                case "replication-factor" -> replication = read(where + name + " ", value, Replication::parse);
                 case "quorum" -> sloppy = sloppy(words[0], value);
-                case "read-consistency" -> readLevel = level(words[0], value);
-                case "write-consistency" -> writeLevel = level(words[0], value);
+                case "read-consistency" -> readLevel = read(where, value, ConsistencyLevel::of);
+                case "write-consistency" -> writeLevel = read(where, value, ConsistencyLevel::of);
                 case "maxmemory" -> size = value;
                 case "maxmemory-policy" -> policy = value;
-                case "conflict" -> conflict = conflict(words[0], value);
-                default -> throw new IllegalArgumentException("keyspace " + words[0] + ": '" + words[i]
+                case "conflict" -> conflict = read(where, value, ConflictPolicy::of);
+                default -> throw new IllegalArgumentException(where + "'" + words[i]
                         + "' is none of replication-factor quorum read-consistency write-consistency conflict"
                         + " maxmemory maxmemory-policy");
             }
@@ -74,22 +76,6 @@ public final class KeyspaceSyntax {
         return first.equals(EMPTY_PREFIX) ? "" : first;
     }
 
-    private static Replication replication(String prefix, String value) {
-        try {
-            return Replication.parse(value);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("keyspace " + prefix + ": replication-factor " + e.getMessage(), e);
-        }
-    }
-
-    private static ConflictPolicy conflict(String prefix, String value) {
-        try {
-            return ConflictPolicy.of(value);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("keyspace " + prefix + ": " + e.getMessage(), e);
-        }
-    }
-
     private static boolean sloppy(String prefix, String value) {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "sloppy" -> true;
@@ -98,11 +84,12 @@ public final class KeyspaceSyntax {
         };
     }
 
-    private static ConsistencyLevel level(String prefix, String value) {
+    /** @param where begins the text of a failure, which names the keyspace */
+    private static <T> T read(String where, String value, Function<String, T> reader) {
         try {
-            return ConsistencyLevel.of(value);
+            return reader.apply(value);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("keyspace " + prefix + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(where + e.getMessage(), e);
         }
     }
 }

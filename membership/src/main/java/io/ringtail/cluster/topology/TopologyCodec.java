@@ -85,7 +85,6 @@ public final class TopologyCodec {
 
     public static void write(MessageWriter out, Topology topology) {
         int version = versionOf(topology);
-        boolean settled = topology.transition().equals(Transition.NONE);
         boolean withDatacenters = version >= VERSION_WITHOUT_SIBLINGS;
         out.writeByte(version).writeLong(topology.clusterId()).writeLong(topology.epoch()).writeText(topology.clusterName());
         out.writeVarint(topology.members().size());

@@ -61,8 +61,6 @@ final class RepairJobs {
         }
     }
 
-    private record Shared(long memberId, int share) {}
-
     private RepairJobs() {}
 
     /** The jobs of all partitions, ordered by member. */

@@ -12,6 +12,7 @@ import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -256,7 +257,7 @@ final class Handover {
         } catch (IOException e) {
             loop.execute(() -> unreadable(e));
         } catch (UncheckedIOException e) {
-            loop.execute(() -> unreadable(e.getCause()));
+            loop.execute(() -> unreadable(Objects.requireNonNull(e.getCause())));
         }
     }
 
