@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 
 /**
  * The {@link Cell}s of all hash slots. A cell is scanned again only if one of its keys has been written or may have
- * expired. So a count costs by what has changed since the last one. A list of keys is kept
- * the same way. A result is exact if it is refreshed outside of the exclusive section, and again within.
+ * expired. So a count costs by what has changed since the last one. A list of keys is kept the same way. A result is
+ * exact if it is refreshed outside of the exclusive section, and again within.
  *
  * <p>Confined to one thread, or guarded by its owner.
  */

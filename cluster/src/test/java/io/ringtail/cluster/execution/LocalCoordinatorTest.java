@@ -202,6 +202,30 @@ class LocalCoordinatorTest {
         }
     }
 
+    @Test
+    void keysOfACrowdedSlotAreGivenOnceAndInOrderAfterSomeHaveChanged() {
+        for (int i = 0; i < 1_000; i++) {
+            set("{a}" + i, new byte[1], 0);
+        }
+        KeyFilter ofTens = (array, offset, size) -> array[offset + size - 1] == '0';
+        execution.ahead().findKeys(0, ofTens);
+        try (Execution another = Execution.alone(coordinator, true)) {
+            another.enter(Stripes.ALL);
+            another.view().delete(key("{a}10"));
+            another.view().write(key("{a}new0"), new byte[1], 0, 1, 0);
+            another.commit();
+            another.exit();
+        }
+        KeyFilter notFoundAhead = (array, offset, size) -> ofTens.takes(array, offset, size);
+        execution.enter(Stripes.ALL);
+        try {
+            assertThat(keys(ofTens)).hasSize(100).contains("{a}new0").isEqualTo(keys(notFoundAhead));
+            execution.commit();
+        } finally {
+            execution.exit();
+        }
+    }
+
     private List<String> keys(KeyFilter filter) {
         List<String> keys = new ArrayList<>();
         execution.view().eachKey(0, filter, key -> keys.add(new String(key.userKey(), StandardCharsets.UTF_8)));
