@@ -8,6 +8,7 @@ import io.ringtail.cluster.topology.Topology;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -29,6 +30,12 @@ final class TopologyChanges {
 
     private static final int THAW_MILLIS = 1_000;
     private static final int OWN_UPDATE_MILLIS = 1_000;
+
+    /**
+     * After a secession the old cluster may have gone on unseen. Its requests that are still under way must be
+     * stale here, so the new epoch is far beyond its epochs.
+     */
+    private static final long EPOCHS_SKIPPED = 1_000_000;
 
     private final MembershipSettings settings;
     private final Surroundings surroundings;
@@ -64,27 +71,7 @@ final class TopologyChanges {
         this.admission = new Admission(joins, listener, surroundings, this::joinAdded);
         this.seeds = new Seeds(settings.seeds(), surroundings.links());
         this.shareWish = new ShareWish(self, surroundings);
-        this.proposals = new Proposals(self, surroundings, settings.flaws(), new Proposals.Listener() {
-            @Override
-            public void proposed(Topology topology) {
-                epochs.proposed(topology);
-            }
-
-            @Override
-            public void decidedHere(Topology topology) {
-                epochs.decidedHere(topology);
-            }
-
-            @Override
-            public void decidedElsewhere(Topology topology) {
-                epochs.learn(topology);
-            }
-
-            @Override
-            public void heardOfEpoch(long memberId, long epoch) {
-                epochs.heardOfEpoch(memberId, epoch);
-            }
-        });
+        this.proposals = new Proposals(self, surroundings, settings.flaws(), epochs);
     }
 
     void start(long nowNanos) {
@@ -137,7 +124,7 @@ final class TopologyChanges {
                 || current.decided().indexOf(self) < 0) {
             return new ChangeOutcome.Refused("this node is not a member of a cluster");
         }
-        Topology own = Secession.of(current.decided(), settings.self(), surroundings.random());
+        Topology own = seceded(current.decided());
         try {
             current.secede(own);
         } catch (IOException e) {
@@ -147,6 +134,25 @@ final class TopologyChanges {
         listener.seceded(own);
         epochs.publish(own);
         return new ChangeOutcome.Decided(own);
+    }
+
+    /**
+     * The topology with which a survivor goes on alone when its cluster has lost the majority for good.
+     *
+     * <p>No quorum has decided it, so it must not pass for an epoch of the old cluster. It is the first topology of a
+     * cluster with another id, and nodes of different clusters refuse each other in the handshake.
+     */
+    private Topology seceded(Topology old) {
+        Member known = old.members().get(old.indexOf(self));
+        Member survivor = settings.self().withWeight(known.weight()).withDatacenter(known.datacenter());
+        return new Topology(
+                        surroundings.random().nextLong(1, Long.MAX_VALUE),
+                        old.clusterName(),
+                        old.epoch() + EPOCHS_SKIPPED,
+                        List.of(survivor),
+                        new int[old.partitions()],
+                        old.keyspaces())
+                .placed();
     }
 
     private Topology understood(Topology now, Topology next) {
@@ -277,6 +283,53 @@ final class TopologyChanges {
             if (joins.add(wanted, decided -> {})) {
                 joinAdded();
             }
+        }
+    }
+
+    /**
+     * When a member that owns nothing asks for its share. It came in while some member did not answer, so that nothing
+     * could be moved; as long as the cluster may hold no data, it asks for all partitions to be assigned anew, more and
+     * more rarely, and not again in an epoch in which somebody was found to hold data. Confined to the control loop.
+     */
+    private static final class ShareWish {
+        private static final int MIN_PAUSE_MILLIS = 2_000;
+        private static final int MAX_PAUSE_MILLIS = 64_000;
+
+        private final long self;
+        private final Surroundings surroundings;
+        private int pauseMillis = MIN_PAUSE_MILLIS;
+        private long dueAtNanos;
+        private long inVainInEpoch;
+
+        ShareWish(long self, Surroundings surroundings) {
+            this.self = self;
+            this.surroundings = surroundings;
+        }
+
+        boolean isDue(Topology topology, long nowNanos) {
+            if (nowNanos - dueAtNanos < 0
+                    || topology.epoch() == inVainInEpoch
+                    || topology.members().size() > topology.partitions()
+                    || topology.transition().isLeaving(self)
+                    || Placement.ownsAny(topology, self)) {
+                return false;
+            }
+            if (!surroundings.holdsNoData().getAsBoolean()) {
+                isInVain(topology);
+                return false;
+            }
+            return true;
+        }
+
+        /** It has just been asked, or there was no reason to yet. */
+        void asked(long nowNanos) {
+            dueAtNanos = nowNanos + surroundings.nanosAndAsManyAtRandom(pauseMillis);
+            pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
+        }
+
+        /** Somebody holds data. */
+        void isInVain(Topology topology) {
+            inVainInEpoch = topology.epoch();
         }
     }
 }
