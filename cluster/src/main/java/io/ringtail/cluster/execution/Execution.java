@@ -249,10 +249,7 @@ public final class Execution implements AutoCloseable {
         if (peers != null && (peers.ringView().isFrozen() || !context.isOn(peers.ringView().ring()))) {
             throw Pause.LATER.restart();
         }
-        if (!node.claims().isEmpty() && !overlay.isGuarded() && !isDistributed) {
-            overlay.guard(node.claims());
-        }
-        overlay.admit(readsFirst);
+        overlay.admit(readsFirst, isDistributed || node.claims().isEmpty() ? null : node.claims());
     }
 
     /**
@@ -302,7 +299,7 @@ public final class Execution implements AutoCloseable {
             overlay.bulk.commitAlone();
             overlay.commitChanges();
         }
-        overlay.resumeClock();
+        overlay.bulk.resumeClock();
     }
 
     /** Whether anything was committed since {@link #enter} or {@link #next}. */

@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.shard.ShardLoop;
@@ -24,12 +25,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>subkey = 7F · HLC (8) · actor (8) · index (4)</pre>
  */
-public final class ChunkRecords {
+final class ChunkRecords {
     private static final byte SUBKEY_TAG = 0x7F;
     private static final int SUBKEY_SIZE = 1 + 2 * Long.BYTES + Integer.BYTES;
 
     /** Deleted in one turn. */
     private static final int DELETED_AT_ONCE = 1024;
+
+    interface Reader {
+        /** In a later turn it gives the chunk, or else ends the pass: with a failure, or with null if all is done. */
+        void read(int index, Consumer<byte[]> taker, Consumer<@Nullable Failure> ended);
+    }
+
+    interface Step {
+        void take(int index, byte[] chunk, Consumer<@Nullable Failure> told);
+    }
 
     final int count;
 
@@ -120,6 +130,40 @@ public final class ChunkRecords {
             return;
         }
         group.ended();
+    }
+
+    /** Hands the chunks to a step, one after the other. {@code ended} is told the first failure, or null. */
+    void forEach(ShardLoop at, Reader reader, Step step, Consumer<@Nullable Failure> ended) {
+        forEach(at, 0, reader, step, ended);
+    }
+
+    private void forEach(ShardLoop at, int index, Reader reader, Step step, Consumer<@Nullable Failure> ended) {
+        if (index == count) {
+            ended.accept(null);
+            return;
+        }
+        Consumer<@Nullable Failure> next = failure -> {
+            if (failure == null) {
+                ChunkPace.of(at).thenRun(() -> forEach(at, index + 1, reader, step, ended));
+            } else {
+                ended.accept(failure);
+            }
+        };
+        reader.read(index, chunk -> step.take(index, chunk, next), ended);
+    }
+
+    /** For a new leader, which does not have the chunks at hand. */
+    Reader fromReplicas(ShardLoop at) {
+        // The chunk has the token of a key that waits for this very entry.
+        return (index, taker, ended) -> at.readForEntry(key(index), (found, failure) -> {
+            if (failure == null && found.isLive(0)) {
+                byte[] chunk = found.value();
+                at.later(0, () -> taker.accept(chunk));
+            } else {
+                // A chunk is deleted only when all chunks of its committed entry are stored.
+                at.later(0, () -> ended.accept(failure == null ? null : FailureTexts.parse(failure)));
+            }
+        });
     }
 
     /** Deletes the chunks from one on, as far as that works. The others expire. */

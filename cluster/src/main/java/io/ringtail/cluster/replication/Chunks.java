@@ -1,34 +1,40 @@
 package io.ringtail.cluster.replication;
 
-import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.Spill;
+import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one job that are too many for an entry, in pieces. {@link ChunkUpload} stores them at the replicas
- * before the entry that names them is proposed.
+ * The changes of one job that are too many for an entry, in pieces. They are {@linkplain #upload stored} at a majority
+ * of replicas before the entry that names them is proposed. No reader sees them there, and the job has no effect yet.
+ * From the commit of that entry on, any leader can finish the job.
  *
  * <p>The spill's new records come first, then what was staged on the heap, then the spill's tombstones. So a root has
  * its pages also for who does not wait for the entry: a backup, or a read at a low level.
  *
- * <p>Confined to the job's loop, which closes it when the entry has ended.
+ * <p>Confined to the job's loop, which {@linkplain #end ends} it when the entry has ended.
  */
-public final class Chunks implements AutoCloseable {
+public final class Chunks {
     private static final int CHUNK_BYTES = 256 << 10;
 
     /** An entry names at most so many keys. With more, reads of all keys wait for it. */
@@ -36,10 +42,17 @@ public final class Chunks implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 10;
 
+    /**
+     * The chunks of a node that dies before its proposal go after this time. Those of an open entry stay, because
+     * nothing that has expired is dropped while a replica holds an older entry.
+     */
+    private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
+
     /** The state of a collection, or of a key with siblings. */
     record State(Key key, Digest versions) {}
 
-    private final MemoryBudget memory;
+    private final ShardLoop at;
+    private final WriteKind kind;
     private final @Nullable Spill spill;
     private final List<byte[]> staged = new ArrayList<>();
     private final Set<Long> tokens = new LinkedHashSet<>();
@@ -49,9 +62,17 @@ public final class Chunks implements AutoCloseable {
     private long oldestHlc = Long.MAX_VALUE;
     private long countedBytes;
 
-    /** @param spill is closed with this */
-    public Chunks(MemoryBudget memory, @Nullable Spill spill) {
-        this.memory = memory;
+    /** A changed key whose replicas keep the chunks, if possible of a strict keyspace. */
+    private @Nullable Key home;
+
+    // Null until the upload begins.
+    private @Nullable ChunkRecords records;
+    private @Nullable StoppedClock clock;
+
+    /** @param spill is closed when this ends */
+    public Chunks(ShardLoop at, WriteKind kind, @Nullable Spill spill) {
+        this.at = at;
+        this.kind = kind;
         this.spill = spill;
         if (spill != null) {
             tokens.addAll(spill.tokens());
@@ -76,44 +97,67 @@ public final class Chunks implements AutoCloseable {
         open.writeByte(ChangeCursor.CLEAR).writeByte(database).writeLong(hlc);
     }
 
-    private MessageWriter change(int kind, Key key, long hlc, int size) {
+    private MessageWriter change(int type, Key key, long hlc, int size) {
+        Shards shards = at.node.shards();
+        if (home == null || (shards.isStrict(key, null, true) && !shards.isStrict(home, null, true))) {
+            home = new Key().set(key.database(), key.userKey());
+        }
         if (open.size() + (long) size > CHUNK_BYTES) {
             seal();
         }
         oldestHlc = Math.min(oldestHlc, hlc);
         touchesAllKeys = touchesAllKeys || (tokens.add(key.token()) && tokens.size() > TOKENS_MAX);
-        return open.writeByte(kind).writeKey(key);
+        return open.writeByte(type).writeKey(key);
     }
 
-    /** Follows the last change. */
-    public void seal() {
+    private void seal() {
         if (open.size() > 0) {
             staged.add(open.toByteArray());
-            memory.add(open.size());
+            at.quorums.memory().add(open.size());
             countedBytes += open.size();
             open = new MessageWriter().beginBare();
         }
     }
 
-    int count() {
-        return staged.size() + (spill == null ? 0 : spill.chunkCount());
+    /** Follows the last change. Calls one of the two in a later turn. After a failure nothing has changed. */
+    public void upload(Runnable stored, Consumer<Failure> failed) {
+        seal();
+        int count = staged.size() + (spill == null ? 0 : spill.chunkCount());
+        Key name = Objects.requireNonNullElse(home, new Key().set(0, new byte[0]));
+        ChunkRecords all =
+                ChunkRecords.of(name, at.node.clock.tick(), at.node.actor, count, touchesAllKeys ? Set.of() : tokens);
+        records = all;
+        // No replica knows of these versions before the proposal, so the books have to stay open for them.
+        clock = at.node.store.stoppedClocks().stop(() -> HybridLogicalClock.millis(oldestHlc), false);
+        ChunkRecords.Step write =
+                (index, chunk, told) -> all.write(at, index, index + 1, kind, hlc -> recordOf(chunk, hlc), told);
+        all.forEach(at, this::read, write, cause -> {
+            if (cause == null) {
+                stored.run();
+            } else {
+                failed.accept(cause.isOutcomeUnknown() ? new Failure.Refused("too few replicas have answered") : cause);
+            }
+        });
     }
 
-    long oldestHlc() {
-        return oldestHlc;
+    private Record recordOf(byte[] chunk, long hlc) {
+        return new Record()
+                .setValue(hlc, at.node.actor, at.node.clock.nowMillis() + KEPT_MILLIS, chunk, 0, chunk.length);
+    }
+
+    /** Makes the chunks the changes of an entry. */
+    public Draft nameIn(Draft entry) {
+        entry.kind(kind);
+        entry.chunks(Objects.requireNonNull(records), oldestHlc);
+        return entry;
     }
 
     List<State> states() {
         return states;
     }
 
-    /** Of the keys that it changes; empty for all keys. */
-    Set<Long> tokens() {
-        return touchesAllKeys ? Set.of() : tokens;
-    }
-
     /** Gets a chunk, or else tells why not. Both happen in a later turn of the loop. */
-    void read(ShardLoop at, int index, Consumer<byte[]> taker, Consumer<Failure> failed) {
+    void read(int index, Consumer<byte[]> taker, Consumer<@Nullable Failure> failed) {
         Spill file = spill;
         int stagedIndex = index - (file == null ? 0 : file.addingChunkCount());
         if (file == null || (stagedIndex >= 0 && stagedIndex < staged.size())) {
@@ -133,16 +177,22 @@ public final class Chunks implements AutoCloseable {
             }
         });
         if (!isTaken) {
-            at.later(RETRY_MILLIS, () -> read(at, index, taker, failed));
+            at.later(RETRY_MILLIS, () -> read(index, taker, failed));
         }
     }
 
-    @Override
-    public void close() {
-        memory.add(-countedBytes);
+    /** The job has ended. The replicas keep the chunks for the next leader unless the entry is void. */
+    public void end(boolean isVoid) {
+        at.quorums.memory().add(-countedBytes);
         countedBytes = 0;
         if (spill != null) {
             spill.close();
+        }
+        if (isVoid && records != null) {
+            records.delete(at, 0);
+        }
+        if (clock != null) {
+            clock.close();
         }
     }
 }

@@ -1,18 +1,14 @@
 package io.ringtail.cluster.replication;
 
 import io.ringtail.cluster.message.Digest;
-import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys of a proposal at a majority before this node forgets it unstored. Confined to its loop.
@@ -107,25 +103,12 @@ final class EntryFetch {
     }
 
     private void read(Key key) {
-        ReadListener listener = new ReadListener() {
-            @Override
-            public void read(Record found, @Nullable String failure) {
-                if (failure == null && !found.isEmpty()) {
-                    node.locked(Stripes.of(key), () -> store(key, found));
-                }
-                answered(failure == null);
+        at.readForEntry(key, (found, failure) -> {
+            if (failure == null && !found.isEmpty()) {
+                node.locked(Stripes.of(key), () -> store(key, found));
             }
-
-            @Override
-            public boolean passesEntries() {
-                return true;
-            }
-        };
-        try {
-            at.quorums.read(key, ConsistencyLevel.QUORUM, listener);
-        } catch (QuorumException e) {
-            answered(false);
-        }
+            answered(failure == null);
+        });
     }
 
     private void store(Key key, Record found) {

@@ -3,7 +3,6 @@ package io.ringtail.cluster.replication;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
@@ -13,9 +12,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.WriteKind;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,14 +66,24 @@ public final class Storing {
             WriteKind kind,
             WriteGroup client,
             Consumer<@Nullable Failure> ended) {
-        BiConsumer<LogEntry, Consumer<@Nullable Failure>> storing =
-                (changes, told) -> new Storing(at, changes, level, kind, client, told).begin();
         ChunkRecords chunks = entry.chunks();
         if (chunks == null) {
-            storing.accept(entry, ended);
-        } else {
-            new ChunkStoring(at, chunks, own, storing, ended).goOn(0);
+            new Storing(at, entry, level, kind, client, ended).begin();
+            return;
         }
+        ChunkRecords.Step store =
+                (_, chunk, told) -> new Storing(at, LogEntry.ofChanges(chunk), level, kind, client, told).begin();
+        chunks.forEach(at, own == null ? chunks.fromReplicas(at) : own::read, store, failure -> {
+            if (failure == null) {
+                chunks.delete(at, 0);
+            }
+            ended.accept(failure == null ? null : asUnknown(failure));
+        });
+    }
+
+    /** The entry is committed, so the next leader may still store it. */
+    private static Failure asUnknown(Failure cause) {
+        return cause.isOutcomeUnknown() ? cause : new Failure.Unknown(FailureTexts.of(cause));
     }
 
     private void begin() {
@@ -84,7 +91,7 @@ public final class Storing {
         batch.began();
         batch.whenDone(() -> at.later(0, () -> {
             if (!batch.failures().isEmpty()) {
-                ended.accept(ChunkStoring.asUnknown(batch.failures().getFirst().failure()));
+                ended.accept(asUnknown(batch.failures().getFirst().failure()));
             } else if (change.remainingBytes() > 0) {
                 begin();
             } else {
@@ -124,48 +131,31 @@ public final class Storing {
             at.quorums.clear(change.database, change.clearedHlc, batch, 0);
         } else if (change.kind == ChangeCursor.RECORD) {
             boolean ignored = at.quorums.writeComputed(key, change.record, levelOf(key), batch, 0);
-        } else if (writtenWhole.stream().noneMatch(each -> isSame(each, key))
+        } else if (writtenWhole.stream().noneMatch(each -> each.isSame(key))
                 && !at.quorums.patch(key, change.patch, levelOf(key), batch, 0)) {
             writtenWhole.add(new Key().setEncoded(key.bytes(), 0, key.size()));
             writeWhole(writtenWhole.getLast(), batch);
         }
     }
 
-    private static boolean isSame(Key a, Key b) {
-        return Arrays.equals(a.bytes(), 0, a.size(), b.bytes(), 0, b.size());
-    }
-
     private void writeWhole(Key key, WriteGroup batch) {
         batch.began();
-        ReadListener listener = new ReadListener() {
-            @Override
-            public void read(Record found, @Nullable String failure) {
-                if (failure != null) {
-                    batch.failed(0, FailureTexts.parse(failure));
-                } else {
-                    attempt(batch, () -> at.quorums.writeComputed(key, changed(key, found), levelOf(key), batch, 0));
-                }
+        at.readForEntry(key, (found, failure) -> {
+            if (failure != null) {
+                batch.failed(0, FailureTexts.parse(failure));
+            } else {
+                attempt(batch, () -> at.quorums.writeComputed(key, changed(key, found), levelOf(key), batch, 0));
             }
-
-            @Override
-            public boolean passesEntries() {
-                return true;
-            }
-        };
-        try {
-            at.quorums.read(key, ConsistencyLevel.QUORUM, listener);
-        } catch (QuorumException e) {
-            batch.failed(0, Failure.of(e));
-        }
+        });
     }
 
     /** A record after all changes of the entry that it does not have yet. */
     private Record changed(Key key, Record found) {
         Record record = new Record().merge(found);
         for (ChangeCursor each = new ChangeCursor().of(entry); each.next(); ) {
-            if (each.kind == ChangeCursor.RECORD && isSame(each.key, key)) {
+            if (each.kind == ChangeCursor.RECORD && each.key.isSame(key)) {
                 record.merge(each.record);
-            } else if (each.kind == ChangeCursor.PATCH && isSame(each.key, key) && each.patch.isOf(record)) {
+            } else if (each.kind == ChangeCursor.PATCH && each.key.isSame(key) && each.patch.isOf(record)) {
                 record = each.patch.applyTo(record, new Record());
             }
         }

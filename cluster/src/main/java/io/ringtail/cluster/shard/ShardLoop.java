@@ -5,9 +5,12 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.AwaitedLog;
+import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.Reachability;
+import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
@@ -140,5 +143,24 @@ public final class ShardLoop {
     public Stream<Long> awaited(Shards.Seat seat) {
         Transition transition = node.ringView.ring().topology().transition();
         return seat.candidates().stream().filter(member -> !transition.isLeaving(member) || reaches(member));
+    }
+
+    /** Reads a key at a majority, on behalf of an entry that other reads of the key wait for. */
+    public void readForEntry(Key wanted, ReadListener listener) {
+        try {
+            quorums.read(wanted, ConsistencyLevel.QUORUM, new ReadListener() {
+                @Override
+                public void read(Record found, @Nullable String failure) {
+                    listener.read(found, failure);
+                }
+
+                @Override
+                public boolean passesEntries() {
+                    return true;
+                }
+            });
+        } catch (QuorumException e) {
+            listener.read(new Record(), String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -12,7 +12,6 @@ import io.ringtail.cluster.leader.Leaders;
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
-import io.ringtail.cluster.replication.ChunkUpload;
 import io.ringtail.cluster.replication.Chunks;
 import io.ringtail.cluster.replication.Draft;
 import io.ringtail.cluster.replication.EntryListener;
@@ -56,7 +55,6 @@ public final class EntryCommit implements ChangeSink {
     /** The largest entry is this part of the clients' memory, and no larger than a link takes beside other messages. */
     private static final int BUDGET_SHARE = 16;
 
-    private static final byte[] NO_NAME = {};
     private static final int ENTRY_BYTES_MAX = 16 << 20;
 
     private final RunContext context;
@@ -78,9 +76,6 @@ public final class EntryCommit implements ChangeSink {
 
     /** Null while changes go to the {@link #draft}. */
     private @Nullable Chunks chunks;
-
-    /** Of the changes that go to the chunks: a key whose replicas can keep them. */
-    private @Nullable Key chunksKey;
 
     public EntryCommit(RunContext context, Peers peers) {
         this.context = context;
@@ -174,7 +169,7 @@ public final class EntryCommit implements ChangeSink {
         int ofLastSlot = changes.count() - (ending.passed.isEmpty() ? 0 : passedChanges);
         boolean areMany = (isLarge ? changes.count() : ofLastSlot) > (isLarge ? 1 : quorums.entryChangesMax());
         if (spill != null || (areMany && peers.takeChunks())) {
-            commitInChunks(overlay, ending, new Chunks(quorums.memory(), spill));
+            commitInChunks(overlay, ending, new Chunks(leaders.at, client.writeKind(), spill));
             return;
         }
         if (isLarge) {
@@ -223,41 +218,25 @@ public final class EntryCommit implements ChangeSink {
         ClientState client = context.client();
         ConsistencyLevel level = client.writeLevel();
         chunks = all;
+        boolean isUploading = false;
         ending.group.began();
         try {
             overlay.changes().commit(this);
-            all.seal();
-            ChunkUpload upload = new ChunkUpload(
-                    leaders.at,
-                    all,
-                    Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)),
-                    client.writeKind());
-            ending.upload = upload;
-            // No replica knows of these versions before the proposal, so the books have to stay open for them.
-            ending.clock = context.store.stoppedClocks().stop(upload::oldestMillis, false);
-            upload.begin(
+            ending.chunks = all;
+            all.upload(
                     () -> ending.propose(
-                            upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
+                            all.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
                     failure -> ending.ended(EntryListener.Fate.VOID, failure));
+            isUploading = true;
             overlay.noteCommitted();
             ending.takeLocks(client.locks);
         } finally {
-            if (ending.upload == null) {
-                all.close();
+            if (!isUploading) {
+                all.end(false);
             }
             chunks = null;
-            chunksKey = null;
             ending.group.ended();
         }
-    }
-
-    private Chunks chunksFor(Chunks open, Key key) {
-        if (chunksKey == null
-                || (leadership.shards().isStrict(key, null, true)
-                        && !leadership.shards().isStrict(chunksKey, null, true))) {
-            chunksKey = new Key().set(key.database(), key.userKey());
-        }
-        return open;
     }
 
     private void writeDirectly(ClientState client, Overlay overlay, EntryEnding ending) {
@@ -346,7 +325,7 @@ public final class EntryCommit implements ChangeSink {
                 entry.needsMerge();
             }
         } else {
-            chunksFor(chunks, key).write(key, record);
+            chunks.write(key, record);
         }
         client.pending.wrote(key, false, false);
     }
@@ -356,7 +335,7 @@ public final class EntryCommit implements ChangeSink {
         if (chunks == null) {
             stamped(key).patch(key, patch);
         } else {
-            chunksFor(chunks, key).patch(key, patch);
+            chunks.patch(key, patch);
         }
         context.client().pending.wrote(key, false, false);
     }

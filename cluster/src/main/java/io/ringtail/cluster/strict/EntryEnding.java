@@ -9,13 +9,11 @@ import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.WriteGroup;
-import io.ringtail.cluster.replication.ChunkUpload;
 import io.ringtail.cluster.replication.Chunks;
 import io.ringtail.cluster.replication.Draft;
 import io.ringtail.cluster.replication.EntryListener;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.engine.StoppedClocks.StoppedClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +22,7 @@ final class EntryEnding implements EntryListener {
     final WriteGroup group;
 
     @Nullable
-    ChunkUpload upload;
-
-    @Nullable
-    StoppedClock clock;
+    Chunks chunks;
 
     private final Leaders leaders;
     private final Leadership leadership;
@@ -111,16 +106,7 @@ final class EntryEnding implements EntryListener {
 
     @Override
     public @Nullable Chunks chunks() {
-        return upload == null ? null : upload.chunks();
-    }
-
-    private void endUpload(boolean isVoid) {
-        if (upload != null) {
-            upload.end(isVoid);
-        }
-        if (clock != null) {
-            clock.close();
-        }
+        return chunks;
     }
 
     @Override
@@ -131,7 +117,9 @@ final class EntryEnding implements EntryListener {
 
     @Override
     public void ended(Fate fate, @Nullable Failure failure) {
-        endUpload(fate == Fate.VOID);
+        if (chunks != null) {
+            chunks.end(fate == Fate.VOID);
+        }
         if (publication != null && fate == Fate.VOID && !hasWritten) {
             publication.voided();
         }

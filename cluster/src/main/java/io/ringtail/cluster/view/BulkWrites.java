@@ -8,6 +8,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.ResidentSession;
 import io.ringtail.engine.tree.EntrySorter;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -30,6 +31,8 @@ public final class BulkWrites {
     private final BulkOptions options;
     private final RecordSink staging;
     private final BooleanSupplier mayLeave;
+    private final CriticalSection section;
+    private final ResidentSession residents;
     private final Spills spills;
     private @Nullable Suspension suspension;
     private boolean isInBackground;
@@ -38,20 +41,56 @@ public final class BulkWrites {
      * @param staging takes the records that go to no spill
      * @param mayLeave whether the command can start again in the background
      */
-    BulkWrites(RecordSink staging, BooleanSupplier mayLeave, Spills spills, BulkOptions options) {
+    BulkWrites(
+            RecordSink staging,
+            BooleanSupplier mayLeave,
+            CriticalSection section,
+            ResidentSession residents,
+            Spills spills,
+            BulkOptions options) {
         this.options = options;
         this.staging = staging;
         this.mayLeave = mayLeave;
+        this.section = section;
+        this.residents = residents;
         this.spills = spills;
     }
 
     void attach(Suspension of) {
         suspension = of;
+        section.freeze(of.clock.millis());
     }
 
     void detach() {
         suspension = null;
         isInBackground = false;
+        section.freeze(0);
+    }
+
+    boolean isSuspended() {
+        return suspension != null;
+    }
+
+    /** Keeps a key from expiring while the command is suspended. */
+    void keepAlive(Key key) {
+        if (suspension != null) {
+            suspension.keepAlive(key);
+        }
+    }
+
+    /** Follows the commit of a suspended command: its keys may expire again. */
+    public void resumeClock() {
+        if (suspension != null) {
+            suspension.clock.close();
+        }
+    }
+
+    /** See {@link Overlay#writeBack}. */
+    void writeBack(Key key) {
+        if (suspension != null && residents.hasMuchToWriteBack(key)) {
+            takeLong();
+        }
+        residents.writeBack(key, isInBackground);
     }
 
     /**
@@ -116,6 +155,10 @@ public final class BulkWrites {
     /** Reads a record as a suspended command sees it: with what it has spilled, and what it has staged. */
     void read(Key key, Record into, ValuePart part, Source source) {
         Changes changes = Objects.requireNonNull(suspension).changes;
+        if (!suspension.isDistributed()) {
+            // A write-back before the commit would make a root that a staged deletion has not seen.
+            writeBack(key);
+        }
         Record spilled = find(key);
         if (spilled == null || changes.touch(key)) {
             changes.read(key, into, part, source);

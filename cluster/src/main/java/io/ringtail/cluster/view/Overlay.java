@@ -43,7 +43,6 @@ public final class Overlay implements RecordSink {
     private Changes changes = own;
 
     private @Nullable KeyGuard guard;
-    private @Nullable Suspension suspension;
     private @Nullable ReadVersions versions;
     private Source source;
     private Commit commit;
@@ -60,7 +59,7 @@ public final class Overlay implements RecordSink {
             BulkOptions bulkOptions,
             Source source,
             Commit commit) {
-        this.bulk = new BulkWrites(this, this::mayGoToBackground, spills, bulkOptions);
+        this.bulk = new BulkWrites(this, this::mayGoToBackground, section, residents, spills, bulkOptions);
         this.section = section;
         this.residents = residents;
         this.inPlace = new InPlaceChanges(residents);
@@ -116,14 +115,12 @@ public final class Overlay implements RecordSink {
      * Lets a command write.
      *
      * @param readsFirst whether it neither fails nor needs anything new after its first change
+     * @param others is asked about each key unless the command has a guard already; null if nobody has to be asked
      */
-    public void admit(boolean readsFirst) {
+    public void admit(boolean readsFirst, @Nullable KeyGuard others) {
+        guard = guard == null ? others : guard;
         commitsAtOnce = readsFirst && mayCommitEarly();
         mayWriteUnstaged = readsFirst && !isAlone;
-    }
-
-    public boolean isGuarded() {
-        return guard != null;
     }
 
     /** Has a guard asked about each key until the attempt ends. */
@@ -157,24 +154,17 @@ public final class Overlay implements RecordSink {
         section.cover(Stripes.ALL);
         saveDeferred();
         keep(Savepoint.JOB);
-        suspension = of;
         bulk.attach(of);
         changes = of.changes;
-        section.freeze(of.clock.millis());
     }
 
     /** Leaves a suspension with the changes of the commands that have ended well. */
     public void detach() {
-        if (guard == null) {
-            return;
-        }
         guard = null;
-        if (suspension != null) {
+        if (isSuspended()) {
             changes.rollBack(Savepoint.COMMAND);
             changes = own;
-            suspension = null;
             bulk.detach();
-            section.freeze(0);
         }
     }
 
@@ -183,9 +173,7 @@ public final class Overlay implements RecordSink {
         if (guard != null) {
             guard.reads(key);
         }
-        if (suspension != null) {
-            suspension.keepAlive(key);
-        }
+        bulk.keepAlive(key);
     }
 
     private void guardWrite(@Nullable Key key) {
@@ -217,11 +205,7 @@ public final class Overlay implements RecordSink {
     public void read(Key key, Record into, ValuePart part) {
         guardRead(key);
         saveDeferred(key);
-        if (suspension != null) {
-            if (isAlone) {
-                // A write-back before the commit would make a root that a staged deletion has not seen.
-                writeBack(key);
-            }
+        if (isSuspended()) {
             bulk.read(key, into, part, source);
         } else if (changes.count() == 0) {
             source.read(key, into, part);
@@ -238,10 +222,7 @@ public final class Overlay implements RecordSink {
 
     /** Has the records of a key show all changes of its resident tree. */
     public void writeBack(Key key) {
-        if (suspension != null && residents.hasMuchToWriteBack(key)) {
-            bulk.takeLong();
-        }
-        residents.writeBack(key, bulk.isInBackground());
+        bulk.writeBack(key);
     }
 
     /** Has what is read noted until {@link #endRead}. */
@@ -313,12 +294,12 @@ public final class Overlay implements RecordSink {
     // ---- changes in place
 
     public boolean isSuspended() {
-        return suspension != null;
+        return bulk.isSuspended();
     }
 
     /** Whether the command may use resident collections. It must end soon, and without letting go of the lock. */
     public boolean mayUseResidents() {
-        return !section.mayBlock() && suspension == null;
+        return !section.mayBlock() && !isSuspended();
     }
 
     /** Makes the changes of resident trees count that the command has made so far. */
@@ -379,7 +360,7 @@ public final class Overlay implements RecordSink {
         if (evicted != null) {
             save(evicted);
         }
-        if (!isSmall || suspension != null || !commit.isAtomic()) {
+        if (!isSmall || isSuspended() || !commit.isAtomic()) {
             change.save(this, false);
         } else if (changes.count() > 0) {
             checkRoom();
@@ -486,13 +467,6 @@ public final class Overlay implements RecordSink {
             } else {
                 changes.commit(commit);
             }
-        }
-    }
-
-    /** Follows the commit of a suspended command: its keys may expire again. */
-    public void resumeClock() {
-        if (suspension != null) {
-            suspension.clock.close();
         }
     }
 

@@ -10,10 +10,7 @@ public final class Restart extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** Its type says who deals with it. */
-    public sealed interface Cause permits Rerun, Reroute, Pause, InLine {}
-
-    /** The command has met an obstacle, such as a long job that has a key or a thread that it needs. */
-    public record InLine(Obstacle obstacle) implements Cause {}
+    public sealed interface Cause permits Rerun, Reroute, Pause, Obstacle {}
 
     private final transient Cause cause;
 
@@ -23,7 +20,7 @@ public final class Restart extends RuntimeException {
     }
 
     public static Restart at(Obstacle obstacle) {
-        return new Restart(new InLine(obstacle));
+        return new Restart(obstacle);
     }
 
     public Cause cause() {

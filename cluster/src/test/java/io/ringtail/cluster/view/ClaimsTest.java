@@ -58,7 +58,7 @@ final class ClaimsTest {
                 suspension = null;
                 done = 0;
                 waits = true;
-                claimant.met(((Restart.InLine) e.cause()).obstacle());
+                claimant.met((Obstacle) e.cause());
                 claimant.await(() -> {
                     waits = false;
                     woken.add(name);

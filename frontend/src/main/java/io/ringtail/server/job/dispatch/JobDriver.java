@@ -11,6 +11,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
+import io.ringtail.cluster.view.Obstacle;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
 import io.ringtail.cluster.view.Rerun;
@@ -72,11 +73,11 @@ final class JobDriver {
     }
 
     private JobState await(Restart.Cause cause, Job job, ReplyWriter reply) {
-        if (cause instanceof Restart.InLine || cause == Pause.BUSY || cause == Pause.LATER) {
+        if (cause instanceof Obstacle || cause == Pause.BUSY || cause == Pause.LATER) {
             job.client().endSuspension();
         }
         return switch (cause) {
-            case Restart.InLine _ -> Wait.IN_LINE;
+            case Obstacle _ -> Wait.IN_LINE;
             case Pause.WORKER -> Wait.FOR_WORKER;
             case Pause.BUSY -> Wait.POSTPONED;
             case Pause.SUSPENDED -> leave(job);
@@ -225,7 +226,7 @@ final class JobDriver {
             case Reroute.LOCK -> client.intent.writes() ? placeAtReplica(job, followers) : begin(job, followers);
             case Reroute.ORDER -> begin(job, followers);
             case Reroute.PARTS -> inParts(job, followers);
-            case Pause _, Restart.InLine _, Rerun _ -> await(cause, job, reply);
+            case Pause _, Obstacle _, Rerun _ -> await(cause, job, reply);
         };
     }
 

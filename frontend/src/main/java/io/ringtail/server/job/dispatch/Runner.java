@@ -26,7 +26,7 @@ import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.SharedSection;
 import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.job.run.TrackedReads;
-import io.ringtail.server.job.script.BackgroundCommand;
+import io.ringtail.server.job.script.BackgroundRun;
 import io.ringtail.server.job.script.ScriptRuns;
 import io.ringtail.server.job.transaction.StepRunner;
 import io.ringtail.server.job.transaction.TransactionRun;
@@ -90,7 +90,7 @@ final class Runner implements StepRunner {
             if (e.cause() == Pause.WORKER) {
                 services.metrics().coldReads.increment();
             }
-            if (e.cause() instanceof Restart.InLine(Obstacle obstacle)) {
+            if (e.cause() instanceof Obstacle obstacle) {
                 execution.claimant().met(obstacle);
             }
             return e.cause();
@@ -285,7 +285,7 @@ final class Runner implements StepRunner {
         if (transaction != null) {
             transaction.stage();
         } else if (job.findings().walksUnderLocks()) {
-            BackgroundCommand.step(context, job, job.command());
+            BackgroundRun.runCommand(context, job, job.command());
         } else {
             scripts.handle(job, job.command());
         }

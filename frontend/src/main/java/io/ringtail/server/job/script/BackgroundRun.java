@@ -2,12 +2,17 @@ package io.ringtail.server.job.script;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.Pause;
+import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
@@ -17,13 +22,17 @@ import io.ringtail.server.script.ScriptScheduler;
 import io.ringtail.server.script.ScriptThreads;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Work that runs on a script thread while its job is {@linkplain Suspension suspended}: a long script, or a
- * {@link BackgroundCommand}. {@code SCRIPT KILL} and the end of the job abort it.
+/** Work that runs on a script thread while its job is {@linkplain Suspension suspended}. {@code SCRIPT KILL} and the end
+ * of the job abort it.
+ *
+ * <p>The work is a long script, or a command under locks that is too long for an event loop: one that stores or removes
+ * many elements, {@code KEYS} in a cluster's transaction, or a walk that a writer has torn. It sees what the commands
+ * before it have staged, and stages its changes beside those. See {@link BulkWrites}.
+ *
  *
  * <p>Belongs to the thread that has the suspension, except for the methods of {@link ScriptThreads.Running}.
  */
-final class BackgroundRun implements ScriptThreads.Running {
+public final class BackgroundRun implements ScriptThreads.Running {
     enum Kind {
         SCRIPT,
         FUNCTION,
@@ -42,6 +51,7 @@ final class BackgroundRun implements ScriptThreads.Running {
     private final Kind kind;
     private final Request request;
     private final Work work;
+    private final StagedMessages messages;
     private final ReplyWriter reply = new ReplyWriter();
     private final ScriptScheduler.Signal handedBack;
     private final long startNanos = System.nanoTime();
@@ -66,6 +76,7 @@ final class BackgroundRun implements ScriptThreads.Running {
         this.kind = kind;
         this.request = request;
         this.work = work;
+        messages = here.call().messages();
         services = here.services();
         threads = services.scripts().threads();
         handedBack = threads.scheduler().newSignal();
@@ -81,8 +92,37 @@ final class BackgroundRun implements ScriptThreads.Running {
 
     // ---- the job's thread
 
-    boolean isStarted() {
-        return isStarted;
+    /** Whether the command that has begun is under way on a script thread, or has ended there. */
+    static boolean hasCommand(Job job) {
+        Suspension suspension = job.client().suspension();
+        return suspension != null && suspension.has(BackgroundRun.class);
+    }
+
+    /** In place of the handler of the command that has begun. Returns only when the reply is written. */
+    public static void runCommand(RunContext here, Job job, Command command) {
+        Suspension suspension = job.client().suspension();
+        if (suspension == null) {
+            job.client().findings().goToBackground();
+            throw Rerun.LONG_WORK.restart();
+        }
+        Call call = here.call();
+        Kind kind = command.has(CommandFlag.WRITE) ? Kind.WRITE : Kind.READ;
+        Work work = (run, there, reply) -> run.handle(there.call, command, reply);
+        BackgroundRun background = suspension.part(
+                BackgroundRun.class,
+                () -> new BackgroundRun(
+                        here, job, suspension, kind, call.request().copy(), work));
+        if (background.isStarted) {
+            // It hands nothing over, so it has ended. The transaction may go on even if the command has failed.
+            background.end(here, BackgroundRun.class);
+        }
+        boolean ignored = background.step(call.reply());
+    }
+
+    /** Takes the ended work out of the suspension, and has its time counted with its command. */
+    void end(RunContext here, Class<?> part) {
+        suspension.drop(part);
+        here.tookElsewhere(System.nanoTime() - startNanos);
     }
 
     /**
@@ -134,6 +174,7 @@ final class BackgroundRun implements ScriptThreads.Running {
             ScriptContext there = ScriptContext.ofScriptThread(services);
             call = there.call;
             call.job(deputy);
+            call.messages(messages);
             work.run(this, there, reply);
             result = reply.takeBytes();
         } catch (RuntimeException | Error e) {
@@ -148,6 +189,28 @@ final class BackgroundRun implements ScriptThreads.Running {
         threads.leave(this);
         if (!isAbandoned) {
             suspension.comeBack();
+        }
+    }
+
+    private void handle(Call call, Command command, ReplyWriter out) {
+        inBackground(
+                call,
+                () -> call.begin(command, request, out, call.caller().database())
+                        .run(command));
+    }
+
+    /** Runs one command outside of the exclusive section. Its new elements go to the job's spill. */
+    void inBackground(Call call, Runnable command) {
+        Execution execution = call.execution();
+        call.startClock();
+        try {
+            attach(execution);
+            call.data().bulk().enterBackground();
+            command.run();
+            call.data().bulk().endCommand();
+            execution.keep(Savepoint.COMMAND);
+        } finally {
+            execution.detach();
         }
     }
 

@@ -10,7 +10,6 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.ScriptAbort;
@@ -34,13 +33,12 @@ final class LongScript extends ScriptCalls {
 
     private final BackgroundRun background;
     private final Suspension suspension;
-    private final StagedMessages messages;
     private final long randomSeed;
 
     private @Nullable LongConsumer yieldPoint;
     private @Nullable HandedOver handedOver;
 
-    /** To the command that was handed over; null if it is too long for the loop. */
+    /** To the command that was handed over, or has run in the background; null if it is too long for the loop. */
     private byte @Nullable [] answer;
 
     /** Whether the loop has left the command that was handed over to the background. */
@@ -51,7 +49,6 @@ final class LongScript extends ScriptCalls {
     LongScript(ScriptContext here, Job job, Command command, Invocation invocation, Suspension suspension) {
         super(here, job, command, invocation, here.call.request().copy());
         this.suspension = suspension;
-        messages = here.call.messages();
         randomSeed = findings.randomSeed
                 + suspension.part(AtomicLong.class, AtomicLong::new).incrementAndGet();
         BackgroundRun.Kind kind =
@@ -67,8 +64,7 @@ final class LongScript extends ScriptCalls {
             answer = answerOnLoop(here, Objects.requireNonNull(handedOver));
             throw background.handBack();
         }
-        suspension.drop(LongScript.class);
-        here.run.tookElsewhere(System.nanoTime() - background.startNanos());
+        background.end(here.run, LongScript.class);
         ended(here, error);
     }
 
@@ -91,7 +87,6 @@ final class LongScript extends ScriptCalls {
     }
 
     private void run(ScriptContext there, ReplyWriter reply) {
-        there.call.messages(messages);
         error = invocation.run(there.interpreter(), services.scripts().cache(), request, this, reply);
     }
 
@@ -134,16 +129,8 @@ final class LongScript extends ScriptCalls {
     }
 
     private byte[] runInBackground(ScriptContext here, Command command, Request called, int protocolVersion) {
-        here.call.startClock();
-        try {
-            background.attach(here.call.execution());
-            here.call.data().bulk().enterBackground();
-            byte[] reply = stage(here, command, called, protocolVersion);
-            here.call.data().bulk().endCommand();
-            return reply;
-        } finally {
-            here.call.execution().detach();
-        }
+        background.inBackground(here.call, () -> answer = stage(here, command, called, protocolVersion));
+        return Objects.requireNonNull(answer);
     }
 
     private byte[] attempt(ScriptContext here, Command command, Request called, int protocolVersion) {

@@ -102,8 +102,8 @@ public final class ScriptRuns {
     public void handle(Job job, Command command) {
         if (command.has(CommandFlag.SCRIPT)) {
             run(job, command);
-        } else if (BackgroundCommand.hasLeft(job) || !runHere(command)) {
-            BackgroundCommand.step(context, job, command);
+        } else if (BackgroundRun.hasCommand(job) || !runHere(command)) {
+            BackgroundRun.runCommand(context, job, command);
         }
     }
 

@@ -25,7 +25,7 @@ import io.ringtail.server.job.run.MonitorFeed;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
-import io.ringtail.server.job.script.BackgroundCommand;
+import io.ringtail.server.job.script.BackgroundRun;
 import io.ringtail.server.job.script.ScriptRuns;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.WatchedKey;
@@ -193,7 +193,7 @@ public final class TransactionRun {
         try {
             call.begin(command, request, out, database);
             if (QueuedTransaction.isLongRead(command) && call.execution().isDistributed()) {
-                BackgroundCommand.step(context, job, command);
+                BackgroundRun.runCommand(context, job, command);
             } else {
                 scripts.handle(job, command);
             }
