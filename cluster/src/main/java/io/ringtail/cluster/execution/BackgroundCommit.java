@@ -34,8 +34,7 @@ final class BackgroundCommit implements Commit {
 
     @Override
     public Record heldBeside(Key key) {
-        boolean isRead =
-                peers.isReplicaOf(context.ring(), key) && context.reader.tryRead(key, held, ValuePart.ALL, true);
+        boolean isRead = context.isReplicaOf(key) && context.reader.tryRead(key, held, ValuePart.ALL, true);
         return isRead ? held : held.clear();
     }
 

@@ -119,7 +119,7 @@ final class ClusterCommit implements Commit {
         }
         check(key);
         context.storeCommit.checkStore(context.client().writeKind());
-        if (!peers.isReplicaOf(context.ring(), key)) {
+        if (!context.isReplicaOf(key)) {
             throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
                     + " keys, whose siblings are kept or which is a set; nothing was written to that");
         }
@@ -135,10 +135,10 @@ final class ClusterCommit implements Commit {
         if (holdsOnlyWhatWasRead(key)) {
             return null;
         }
-        if (!peers.isReplicaOf(context.ring(), key)) {
+        if (!context.isReplicaOf(key)) {
             return held.clear();
         }
-        if (!isAtomic() && peers.leaders().node.unapplied.hasOwn(key.token())) {
+        if (!isAtomic() && peers.local().unapplied.hasOwn(key.token())) {
             // A new state claims to know all earlier ones of this node. It would hide an entry that it has not seen.
             throw context.client().findings().retryCount() < ENTRY_RETRIES_MAX
                     ? Pause.LATER.restart()

@@ -23,7 +23,6 @@ import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Pause;
-import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.Source;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.engine.KeyListener;
@@ -50,13 +49,15 @@ public final class Execution implements AutoCloseable {
 
     public final ReadCheck readCheck;
 
+    /** What the running command has changed, with its savepoints. */
+    public final Overlay overlay;
+
     private final LocalCoordinator node;
     private final CriticalSection section;
     private final StoreSession store;
     private final StoreCommit storeCommit;
     private final RunContext context;
     private final WorkAhead ahead;
-    private final Overlay overlay;
     private final StoreSource storeSource;
     private final CollectionView elements;
     private final DataView view;
@@ -78,26 +79,23 @@ public final class Execution implements AutoCloseable {
     private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock) {
         this.node = node;
         this.peers = peers;
-        section = new CriticalSection(node.lock(), node.wallClock(), node.store().stoppedClocks(), mayBlock);
-        store = node.store().session();
-        StoreReader reader = new StoreReader(store, node.store().residents(), node.store().spills(), section);
-        storeSource = new StoreSource(node.store(), reader, section, node.knownMembers(), node.census());
-        storeCommit = new StoreCommit(node.store(), store, reader, section);
+        section = new CriticalSection(node.lock, node.wallClock, node.store.stoppedClocks(), mayBlock);
+        store = node.store.session();
+        StoreReader reader = new StoreReader(store, node.store.residents(), node.store.spills(), section);
+        storeSource = new StoreSource(node.store, reader, section, node.collections.knownMembers(), node.census());
+        storeCommit = new StoreCommit(node.store, store, reader, section);
         aloneSource = storeSource;
         aloneCommit = storeCommit;
         clusterSource = storeSource;
         clusterCommit = storeCommit;
         overlay = new Overlay(
-                section, reader.residents(), node.store().spills(), node.bulkOptions(), storeSource, storeCommit);
-        context = new RunContext(node.store(), node.clock(), node::keepsSiblings, reader, storeCommit, overlay);
-        readCheck = new ReadCheck(node, peers, context);
-        ahead = new WorkAhead(context, store, reader.residents(), storeSource);
-        elements = new CollectionView(
-                node.collections(),
-                overlay,
-                new PageFetches(context, store, this::isReplicaOf),
-                new KeyspaceInodeRules(context, peers), new KeyspaceChainRules(context, peers));
-        view = new DataView(overlay, node.clock(), node.store().actor(), node.siblingWriter(), node.census(), elements);
+                section, reader.residents(), node.store.spills(), node.bulkOptions(), storeSource, storeCommit);
+        context = new RunContext(node.store, store, peers, node.clock, node.keepsSiblings, reader, storeCommit, overlay);
+        readCheck = new ReadCheck(node, context);
+        ahead = new WorkAhead(context, storeSource);
+        KeyspaceRules rules = new KeyspaceRules(context);
+        elements = new CollectionView(node.collections, overlay, new PageFetches(context), rules, rules);
+        view = new DataView(overlay, node.clock, node.store.actor(), node.siblingWriter(), node.census(), elements);
         node.opened(view);
     }
 
@@ -110,7 +108,7 @@ public final class Execution implements AutoCloseable {
     public static Execution onLoop(LocalCoordinator node, Peers peers) {
         Execution made = new Execution(node, peers, false);
         RunContext context = made.context;
-        made.fetcher = new Fetcher(context, made.store, peers);
+        made.fetcher = new Fetcher(context, peers);
         made.owners = new SlotOwners(peers);
         made.borrowed = new BorrowedLocks(context, peers, made.fetcher, made.owners);
         made.snapshot = new SnapshotCheck(context, peers.leaders().node);
@@ -168,14 +166,6 @@ public final class Execution implements AutoCloseable {
 
     public EntryCommit entries() {
         return Objects.requireNonNull(entries);
-    }
-
-    Overlay overlay() {
-        return overlay;
-    }
-
-    public boolean isReplicaOf(Key key) {
-        return peers == null || peers.isReplicaOf(context.ring(), key);
     }
 
     public CriticalSection section() {
@@ -249,7 +239,7 @@ public final class Execution implements AutoCloseable {
         if (peers != null && (peers.ringView().isFrozen() || !context.isOn(peers.ringView().ring()))) {
             throw Pause.LATER.restart();
         }
-        overlay.admit(readsFirst, isDistributed || node.claims().isEmpty() ? null : node.claims());
+        overlay.admit(readsFirst, isDistributed || node.claims.isEmpty() ? null : node.claims);
     }
 
     /**
@@ -258,34 +248,6 @@ public final class Execution implements AutoCloseable {
      */
     public void holdsChanges(boolean holds) {
         overlay.holdsChanges(holds && section.mayBlock());
-    }
-
-    /** A command of a transaction, or a job of a group, has ended well: {@link #rollBack} goes back no further. */
-    public void keep(Savepoint savepoint) {
-        overlay.keep(savepoint);
-    }
-
-    /** A command or a job has failed: all that it has staged is dropped. */
-    public void rollBack(Savepoint savepoint) {
-        overlay.rollBack(savepoint);
-    }
-
-    /** About how many bytes the staged changes take in a message. */
-    public long stagedBytes() {
-        return overlay.encodedBytes();
-    }
-
-    /** Whether a list, a sorted set or a stream has changes that are not yet records. */
-    public boolean hasOpenTree() {
-        return overlay.hasDeferred();
-    }
-
-    /**
-     * Makes records of all open trees. Committed changes go to the store, and the others are staged. It is needed only
-     * before the store is used past the view, or when its listeners have to hear of a change before {@link #exit}.
-     */
-    public void saveTrees() {
-        overlay.saveDeferred();
     }
 
     /** Commits the staged changes as one. They are visible at once, and durable with the {@linkplain #endTurn turn}. */
@@ -300,11 +262,6 @@ public final class Execution implements AutoCloseable {
             overlay.commitChanges();
         }
         overlay.bulk.resumeClock();
-    }
-
-    /** Whether anything was committed since {@link #enter} or {@link #next}. */
-    public boolean hasCommitted() {
-        return overlay.hasCommitted();
     }
 
     /** Ends a command as {@link #exit} does, but stays in the section for the next one. */
@@ -376,11 +333,11 @@ public final class Execution implements AutoCloseable {
 
     /** Whether a disk may be full, so that writes which add data must not share their fate with other writes. */
     public boolean mayLackRoom() {
-        return node.store().refusal() != null || (peers != null && peers.leaders().node.mayLackRoom());
+        return node.store.refusal() != null || (peers != null && peers.local().mayLackRoom());
     }
 
     public boolean has(Flaw flaw) {
-        return peers != null && peers.leaders().node.has(flaw);
+        return peers != null && peers.local().has(flaw);
     }
 
     /** Before a handler runs: whether it only reads, and {@link #endReading} may restart it. */
@@ -401,15 +358,15 @@ public final class Execution implements AutoCloseable {
 
     /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
     public void guardKeys() {
-        overlay.guard(isDistributed ? borrowedLocks() : node.claims());
+        overlay.guard(isDistributed ? borrowedLocks() : node.claims);
         if (client().findings().isLong()) {
-            attach(client().suspend(node.claims(), () -> node.stopClock(client().findings()), isDistributed));
+            attach(client().suspend(node.claims, () -> node.stopClock(client().findings()), isDistributed));
         }
     }
 
     /** Of the job that is being run. */
     public Claimant claimant() {
-        return client().findings().claimant(node.claims());
+        return client().findings().claimant(node.claims);
     }
 
     /** Goes on with the changes of a suspended command, until {@link #exit} or {@link #detach}. */
@@ -432,12 +389,12 @@ public final class Execution implements AutoCloseable {
         }
         overlay.detach();
         store.release();
-        node.exclusive().giveWay();
+        node.store.writeLock().giveWay();
     }
 
     /** Has a listener told of every key that changes in this node's store from now on. */
     public void listen(KeyListener listener) {
-        node.store().addKeyListener(listener);
+        node.store.addKeyListener(listener);
     }
 
     /** The node that changes the collection at a key for a client; 0 for this node. Throws if none can be reached. */
@@ -449,7 +406,7 @@ public final class Execution implements AutoCloseable {
 
     /** Whether this node is a replica of a key and has nothing there. It is a guess: others may have more. */
     public boolean seemsToLack(Key key) {
-        boolean lacks = isDistributed && isReplicaOf(key) && context.reader.lacksInMemory(key);
+        boolean lacks = isDistributed && context.isReplicaOf(key) && context.reader.lacksInMemory(key);
         store.release();
         return lacks;
     }
@@ -466,7 +423,7 @@ public final class Execution implements AutoCloseable {
     // ---- after commands
 
     public Acknowledgements acknowledgements() {
-        return new Acknowledgements(client(), node.store(), fetcher == null ? null : peers);
+        return new Acknowledgements(client(), node.store, fetcher == null ? null : peers);
     }
 
     /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */

@@ -6,7 +6,6 @@ import io.ringtail.cluster.fetch.JobFindings;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.scan.KeyspaceCensus;
-import io.ringtail.cluster.scan.KnownMembers;
 import io.ringtail.cluster.view.BulkOptions;
 import io.ringtail.cluster.view.Claims;
 import io.ringtail.cluster.view.DataView;
@@ -15,7 +14,6 @@ import io.ringtail.cluster.view.SiblingWriter;
 import io.ringtail.engine.StoppedClocks;
 import io.ringtail.engine.StoppedClocks.StoppedClock;
 import io.ringtail.engine.Store;
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import java.util.List;
 import java.util.Set;
@@ -32,16 +30,16 @@ public final class LocalCoordinator {
     /** After so many new starts of a long job, no key expires under it. So keys that keep expiring cannot starve it. */
     private static final int STARTS_UNTIL_ALL_KEPT = 2;
 
-    private final Store store;
-    private final WallClock wallClock;
-    private final SectionLock lock;
-    private final NodeClock clock;
+    final Store store;
+    final WallClock wallClock;
+    final SectionLock lock;
+    final NodeClock clock;
     private final KeyspaceCensus census;
-    private final Predicate<Key> keepsSiblings;
+    final Predicate<Key> keepsSiblings;
     private final Set<Flaw> flaws;
-    private final Claims claims;
+    final Claims claims;
     private final SiblingWriter.Counters siblingCounters = new SiblingWriter.Counters();
-    private final NodeCollections collections;
+    final NodeCollections collections;
     private final List<DataView> views = new CopyOnWriteArrayList<>();
     private final LongAdder closedHits = new LongAdder();
     private final LongAdder closedMisses = new LongAdder();
@@ -106,26 +104,10 @@ public final class LocalCoordinator {
         return closedMisses.sum() + views.stream().mapToLong(DataView::misses).sum();
     }
 
-    WallClock wallClock() {
-        return wallClock;
-    }
-
-    WriteLock exclusive() {
-        return store.writeLock();
-    }
-
-    SectionLock lock() {
-        return lock;
-    }
-
     /** For a job that is being suspended. */
     StoppedClock stopClock(JobFindings job) {
         StoppedClocks clocks = flaws.contains(Flaw.STOPPED_CLOCK_UNKNOWN) ? new StoppedClocks() : store.stoppedClocks();
         return clocks.stop(wallClock::millis, job.retryCount() >= STARTS_UNTIL_ALL_KEPT);
-    }
-
-    Claims claims() {
-        return claims;
     }
 
     /**
@@ -135,21 +117,9 @@ public final class LocalCoordinator {
      * would wait, too, and perhaps for ever
      */
     public void checkMayWait() {
-        if (exclusive().isHeldByCurrentThread()) {
+        if (store.writeLock().isHeldByCurrentThread()) {
             throw new IllegalStateException("a command waits while it holds the exclusive section");
         }
-    }
-
-    boolean keepsSiblings(Key key) {
-        return keepsSiblings.test(key);
-    }
-
-    KnownMembers knownMembers() {
-        return collections.knownMembers();
-    }
-
-    NodeCollections collections() {
-        return collections;
     }
 
     SiblingWriter siblingWriter() {
@@ -164,14 +134,6 @@ public final class LocalCoordinator {
     /** Writes that have shortened a context which named more actors than it may, as of about now. */
     public long contextsPruned() {
         return siblingCounters.pruned.sum();
-    }
-
-    NodeClock clock() {
-        return clock;
-    }
-
-    Store store() {
-        return store;
     }
 
     public KeyspaceCensus census() {

@@ -9,12 +9,10 @@ import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
-import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
-import java.util.function.Predicate;
 
 /**
  * Finds pages for the command that a thread runs. Confined to that thread.
@@ -30,13 +28,9 @@ final class PageFetches implements PageSource {
     private static final int FETCHED_SINGLY_MAX = 12;
 
     private final RunContext context;
-    private final StoreSession store;
-    private final Predicate<Key> isReplica;
 
-    PageFetches(RunContext context, StoreSession store, Predicate<Key> isReplica) {
+    PageFetches(RunContext context) {
         this.context = context;
-        this.store = store;
-        this.isReplica = isReplica;
     }
 
     @Override
@@ -57,7 +51,7 @@ final class PageFetches implements PageSource {
         } else if (!readHere(page, into, section.mayBlock())) {
             boolean isScan = section.mayBlock() || findings.fetchedPages() > FETCHED_SINGLY_MAX;
             boolean hasLocks = client.intent.writes() || findings.isOvertaken() || overlay.bulk.isInBackground();
-            if (isScan && !hasLocks && !isReplica.test(collection)) {
+            if (isScan && !hasLocks && !context.isReplicaOf(collection)) {
                 findings.lacksPages();
                 throw Pause.LATER.restart();
             }
@@ -85,7 +79,7 @@ final class PageFetches implements PageSource {
             return false;
         }
         return context.section.mayBlock()
-                ? !isReplica.test(collection)
+                ? !context.isReplicaOf(collection)
                 : context.client().findings().fetchedPages() > FETCHED_SINGLY_MAX;
     }
 
@@ -111,6 +105,6 @@ final class PageFetches implements PageSource {
 
     @Override
     public long floor(int database) {
-        return store.floor(database);
+        return context.session.floor(database);
     }
 }

@@ -3,6 +3,7 @@ package io.ringtail.cluster.execution;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.HeldLocks;
 import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Reroute;
@@ -40,7 +41,7 @@ public final class Publication implements HeldLocks.Publisher {
     private boolean isOrdered;
 
     public Publication(Execution execution) {
-        this.overlay = execution.overlay();
+        this.overlay = execution.overlay;
         this.client = execution.client();
     }
 
@@ -51,15 +52,16 @@ public final class Publication implements HeldLocks.Publisher {
      */
     public void order(boolean mayLock) {
         JobFindings findings = client.findings();
-        boolean lacksLocks = mayLock && !findings.needsLocks() && overlay.hasChanges() && !client.isLocked();
+        boolean lacksLocks =
+                mayLock && !findings.has(Finding.NEEDS_LOCKS) && overlay.hasChanges() && !client.isLocked();
         if (lacksLocks) {
-            findings.needLocks();
+            findings.note(Finding.NEEDS_LOCKS);
             if (!client.isPlaced()) {
-                findings.noteBlind();
+                findings.note(Finding.BLIND);
             }
         }
         if (lacksLocks || !client.pending.mayPublish()) {
-            findings.followEarlierWrites();
+            findings.note(Finding.FOLLOWS_EARLIER_WRITES);
             throw Reroute.ORDER.restart();
         }
         isOrdered = true;

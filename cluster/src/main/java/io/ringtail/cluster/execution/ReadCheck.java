@@ -2,33 +2,30 @@ package io.ringtail.cluster.execution;
 
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.ReadVersions;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
-import org.jspecify.annotations.Nullable;
 
 /** Finds out whether a writer has come between the reads of a command that holds no lock. Confined to its thread. */
 public final class ReadCheck {
     private final LocalCoordinator node;
-    private final @Nullable Peers peers;
     private final RunContext context;
     private final Overlay overlay;
     private long awaitedStamp;
 
-    ReadCheck(LocalCoordinator node, @Nullable Peers peers, RunContext context) {
+    ReadCheck(LocalCoordinator node, RunContext context) {
         this.node = node;
-        this.peers = peers;
+
         this.context = context;
         this.overlay = context.overlay;
     }
 
     void awaitWriter() {
         if (overlay.isAlone()) {
-            awaitedStamp = node.lock().await(context.section.stripes());
+            awaitedStamp = node.lock.await(context.section.stripes());
         }
     }
 
@@ -36,7 +33,7 @@ public final class ReadCheck {
     public boolean hasMetWriter() {
         return overlay.isAlone()
                 && !context.section.isHeld()
-                && node.lock().wasEnteredSince(awaitedStamp, context.section.stripes());
+                && node.lock.wasEnteredSince(awaitedStamp, context.section.stripes());
     }
 
     /** Comes before a read that may ask {@link #hasPointerMoved}. */
@@ -57,12 +54,10 @@ public final class ReadCheck {
     }
 
     private boolean isReadStrictly(Key key) {
-        if (peers == null || overlay.isAlone()) {
-            return true;
-        }
-        Leadership leadership = peers.leaders().node;
-        return leadership.isActive()
-                && leadership.shards().isStrict(key, context.client().readLevel(), false);
+        Peers peers = context.peers;
+        return peers == null
+                || overlay.isAlone()
+                || peers.local().isLed(key, context.client().readLevel(), false);
     }
 
     /** Reads the noted keys again. True if none were noted. */
@@ -77,14 +72,14 @@ public final class ReadCheck {
             return;
         }
         // A write-back between the two steps would hide the changes of a resident tree from both.
-        node.exclusive().lock(Stripes.of(key));
+        node.store.writeLock().lock(Stripes.of(key));
         try {
             overlay.source().read(key, into, ValuePart.ALL);
             if (into.isLive(0) && into.showsCollection()) {
                 overlay.residents().showLastChange(key, into, context.section.nowMillis());
             }
         } finally {
-            node.exclusive().unlock();
+            node.store.writeLock().unlock();
         }
     }
 }

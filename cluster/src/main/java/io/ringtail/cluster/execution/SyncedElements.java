@@ -88,7 +88,7 @@ final class SyncedElements {
     }
 
     private @Nullable SlotStamp stampOf(Key key) {
-        Shards shards = peers.leaders().node.shards();
+        Shards shards = peers.local().shards();
         return shards.isPlain(key, context.client().recordLevel(), false) ? shards.stamps.of(key) : null;
     }
 

@@ -6,7 +6,6 @@ import io.ringtail.cluster.store.StoreSource;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.resident.ResidentSession;
 
 /**
  * Work that is done for a job before it enters the exclusive section. All but {@link #prefetch} is long, and is for the
@@ -14,14 +13,10 @@ import io.ringtail.engine.resident.ResidentSession;
  */
 public final class WorkAhead {
     private final RunContext context;
-    private final StoreSession store;
-    private final ResidentSession residents;
     private final StoreSource storeSource;
 
-    WorkAhead(RunContext context, StoreSession store, ResidentSession residents, StoreSource storeSource) {
+    WorkAhead(RunContext context, StoreSource storeSource) {
         this.context = context;
-        this.store = store;
-        this.residents = residents;
         this.storeSource = storeSource;
     }
 
@@ -29,18 +24,18 @@ public final class WorkAhead {
     public void prefetch(Key[] keys, int count) {
         // Writes that go to a leader reach the store in a later turn.
         if (!context.client().hasFetched() && context.client().openSubmission() == null) {
-            store.prefetch(keys, count, true);
-            residents.prefetch(keys, count);
+            context.session.prefetch(keys, count, true);
+            context.overlay.residents().prefetch(keys, count);
         }
     }
 
     /** See {@link StoreSession#readsAhead}. */
     public boolean readsAhead() {
-        return store.readsAhead();
+        return context.session.readsAhead();
     }
 
     public void readAhead(Key key) {
-        store.readAhead(key);
+        context.session.readAhead(key);
     }
 
     /** Does the long work for which the last run has ended, if any. */

@@ -208,7 +208,7 @@ public final class Fetched {
     public @Nullable FetchedRecord find(Key key) {
         if (count <= KEPT_RECORDS) {
             for (int i = 0; i < count; i++) {
-                if (FetchedRecord.isSame(entries[i].key, key)) {
+                if (entries[i].key.isSame(key)) {
                     return entries[i];
                 }
             }

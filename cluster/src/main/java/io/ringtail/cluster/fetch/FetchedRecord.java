@@ -4,7 +4,6 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The record of one key in {@link Fetched}. Reused for key after key. Confined to the client's loop. */
@@ -30,10 +29,6 @@ public final class FetchedRecord {
     private @Nullable String failure;
     private Agreement agreement = Agreement.UNASKED;
     private boolean hasChanged;
-
-    static boolean isSame(Key a, Key b) {
-        return a.token() == b.token() && Arrays.equals(a.bytes(), 0, a.size(), b.bytes(), 0, b.size());
-    }
 
     /** Buffers are comparable, so keys whose hash codes collide cost a map no more than a tree. */
     static ByteBuffer name(Key key) {

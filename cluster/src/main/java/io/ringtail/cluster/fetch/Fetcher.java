@@ -1,17 +1,17 @@
 package io.ringtail.cluster.fetch;
 
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.view.CriticalSection;
-import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -26,8 +26,6 @@ import java.util.List;
  */
 public final class Fetcher {
 
-    private static final int UNCOUNTED_BYTES_MAX = 256 << 10;
-
     /** Writes whose slot was let go of before they had their quorums, the oldest first. */
     private final ArrayDeque<WriteGroup> releasedEarly = new ArrayDeque<>();
 
@@ -36,24 +34,23 @@ public final class Fetcher {
     private final long selfId;
     private final Quorums quorums;
     private final SlotLocks locks;
-    private final Leadership leadership;
+    private final LocalShards local;
     private final ValuePart small = new ValuePart().bytes(0, QuorumFetches.LEFT_BYTES_MIN - 1);
-    private final ValuePart uncounted = new ValuePart().bytes(0, UNCOUNTED_BYTES_MAX - 1);
     private final Loop loop;
     private final FetchedMemory memory;
     private final QuorumFetches fetches;
     private final Record probe = new Record();
 
-    public Fetcher(RunContext context, StoreSession store, Peers peers) {
+    public Fetcher(RunContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
         this.selfId = peers.selfId();
         this.quorums = peers.quorums();
-        this.locks = peers.leaders().node.locks;
-        this.leadership = peers.leaders().node;
+        this.locks = peers.local().locks;
+        this.local = peers.local();
         this.loop = peers.loop();
         this.memory = new FetchedMemory(quorums.memory());
-        this.fetches = new QuorumFetches(context, store, peers, memory, this::readAtLeader);
+        this.fetches = new QuorumFetches(context, peers, memory, this::readAtLeader);
     }
 
     /** Whether the collection at a key may have elements with records of their own, by what this node holds. */
@@ -71,10 +68,10 @@ public final class Fetcher {
      */
     public boolean fetch(ClientState client, Key[] keys, int count, int slot, Runnable resume) {
         place(client, count, resume);
-        client.locks.reset(client.isLed() ? leadership.shards().of(keys[0]) : null);
+        client.locks.reset(client.isLed() ? local.shards().of(keys[0]) : null);
         boolean hasLock = slot < 0 || lock(client, slot);
         if (hasLock) {
-            client.locks.beginTerm(leadership.shards());
+            client.locks.beginTerm(local.shards());
         }
         // A leader that trusts its store reads each key when the job comes to it.
         if (hasLock && client.trace() == null && areCurrent(client, keys, count)) {
@@ -94,7 +91,7 @@ public final class Fetcher {
 
     /** {@link #fetch} for a job that borrows its locks. Returns the step that reads its keys when it has the locks. */
     public Runnable fetchLater(ClientState client, Key[] keys, int count, Runnable resume) {
-        boolean reads = !client.findings().isBlind() || client.ledReadLevel() != null;
+        boolean reads = !client.findings().has(Finding.BLIND) || client.ledReadLevel() != null;
         place(client, count, resume);
         add(client.fetched, keys, reads ? count : 0);
         client.locks.reset(null);
@@ -163,9 +160,9 @@ public final class Fetcher {
     public void fetchAhead(ClientState client, Key[] keys, int count, int commands) {
         client.fetched.keepFor(commands);
         // A job that waits only because this node is no replica says nothing against reading the other keys here.
-        boolean readsOwnHere = client.hasFetched() && !peers.isReplicaOf(context.ring(), client.fetched.entry(0).key);
+        boolean readsOwnHere = client.hasFetched() && !context.isReplicaOf(client.fetched.entry(0).key);
         for (int i = 0; i < count; i++) {
-            if (readsOwnHere && peers.isReplicaOf(context.ring(), keys[i])) {
+            if (readsOwnHere && context.isReplicaOf(keys[i])) {
                 continue;
             }
             // No replica shows a write that is on its way to its leader. An unconfirmed read may be repeated later,
@@ -185,7 +182,7 @@ public final class Fetcher {
         int number = of.number();
         if (gathering != null) {
             of.verified(false);
-            gathering.begin(quorums, client.fetchLevel(), () -> of.number() != number, of::resume);
+            gathering.walk(gathering.start(), quorums, client.fetchLevel(), () -> of.number() != number, of::resume);
             return false;
         }
         return switch (of.takeMissing()) {
@@ -193,7 +190,7 @@ public final class Fetcher {
             case Fetched.Missing.Comparison(FetchedRecord entry) -> fetches.compare(of, entry);
             case Fetched.Missing.Copy copy -> copy(of, copy);
             case Fetched.Missing.Deltas(DeltaGathering deltas) -> {
-                deltas.begin(quorums, client.recordLevel(), () -> of.number() != number, () -> {
+                deltas.walk(deltas.start(), quorums, client.recordLevel(), () -> of.number() != number, () -> {
                     of.chains.add(deltas);
                     of.resume();
                 });
@@ -225,21 +222,21 @@ public final class Fetcher {
     }
 
     private boolean askLocked(ClientState client) {
-        client.locks.beginTerm(leadership.shards());
+        client.locks.beginTerm(local.shards());
         return client.locks.isLacking() || fetches.ask(client);
     }
 
     /** Whether this node leads a key for the command, and its store has every entry of the key's slot. */
     public boolean isCurrent(ClientState client, Key key) {
         Shard shard = client.locks.shard();
-        Shards shards = leadership.shards();
+        Shards shards = local.shards();
         return shard != null
                 && client.locks.slot() == key.slot()
                 && client.findings().missedPages() == 0
                 && shards.of(key) == shard
                 && shards.isPlain(key, client.fetchLevel(), false)
                 && shards.stamps.of(key) instanceof SlotStamp stamp
-                && (stamp.isStill(client.locks.currentBase()) || leadership.has(Flaw.LEADER_READS_ALONE));
+                && (stamp.isStill(client.locks.currentBase()) || local.has(Flaw.LEADER_READS_ALONE));
     }
 
     /**
@@ -249,7 +246,7 @@ public final class Fetcher {
     public boolean moveTo(ClientState client, int slot) {
         HeldLocks held = client.locks;
         Shard before = held.shard();
-        Shards shards = leadership.shards();
+        Shards shards = local.shards();
         Shard shard = before == null || held.slot() < 0 || held.borrowed() != null ? null : shards.beside(before, slot);
         // The tombstones of expired keys are staged last, so they have to be of the group's last slot.
         if (shard == null || !client.fetched.expired.isEmpty() || !locks.tryAcquire(slot)) {
@@ -280,16 +277,21 @@ public final class Fetcher {
         if (!isCurrent(client, key)) {
             return false;
         }
-        try {
-            boolean isWhole = part == ValuePart.ALL;
-            if (quorums.readInSync(key, into, isWhole ? uncounted : part) && !(isWhole && into.isPart())) {
-                return true;
-            }
-        } catch (UncheckedIOException e) {
-            // The quorum read meets the damage too, and asks another replica.
+        boolean isWhole = part == ValuePart.ALL;
+        if (readInSync(key, into, isWhole ? fetches.uncounted : part) && !(isWhole && into.isPart())) {
+            return true;
         }
         client.fetched.noteColdRead();
         return false;
+    }
+
+    private boolean readInSync(Key key, Record into, ValuePart part) {
+        try {
+            return quorums.readInSync(key, into, part);
+        } catch (UncheckedIOException e) {
+            // The quorum read meets the damage too, and asks another replica.
+            return false;
+        }
     }
 
     /** Whether a key is likely to be {@linkplain #readCurrent read} without a fetch. */
@@ -299,12 +301,7 @@ public final class Fetcher {
 
     /** Takes a record from the store of the key's leader, so that the job need not wait. */
     public boolean readAtLeader(ClientState client, FetchedRecord entry) {
-        try {
-            if (!isCurrent(client, entry.key) || !quorums.readInSync(entry.key, probe, small) || probe.isPart()) {
-                return false;
-            }
-        } catch (UncheckedIOException e) {
-            // The quorum read meets the damage too, and asks another replica.
+        if (!isCurrent(client, entry.key) || !readInSync(entry.key, probe, small) || probe.isPart()) {
             return false;
         }
         client.note(selfId, "read here", "the leader is in sync with a majority");
@@ -348,7 +345,7 @@ public final class Fetcher {
         }
         client.endSuspension();
         if (client.locks.isLacking()) {
-            client.findings().awaitLocks();
+            client.findings().note(Finding.AWAITS_LOCKS);
         }
         client.unplace();
         client.locks.reset(null);

@@ -26,6 +26,27 @@ public final class JobFindings {
 
     private static final int MISSED_UNTIL_LOCKED = 2;
 
+    public enum Finding {
+        /** Only a replica may run the job, under its slot's lock. */
+        NEEDS_REPLICA,
+        /** The job takes the locks of its keys whatever it does: it queues for a slot, or its events need an order. */
+        NEEDS_LOCKS,
+        /** The job has tried for locks in vain, and waits for them from now on. */
+        AWAITS_LOCKS,
+        /** An owner has handed the job back, because it has to run in parts. */
+        NEEDS_PARTS,
+        /** The handler has made all its changes without a read, so no records are fetched ahead. */
+        BLIND,
+        /** Somebody hears the job's messages, so the job waits for the earlier writes of its client. */
+        FOLLOWS_EARLIER_WRITES,
+        /** A command of the job takes long. It keeps writers from its keys, and runs on a script thread. */
+        IN_BACKGROUND,
+        /** The stripes of the keys that the job names are not enough. */
+        NEEDS_ALL_STRIPES,
+        /** A change of a tree is too large for a delta, so the job uses no resident trees, and writes pages. */
+        NEEDS_PAGES
+    }
+
     /** How a read keeps writers out. Each step is taken only when the one before has not been enough. */
     private enum Isolation {
         UNLOCKED,
@@ -34,15 +55,9 @@ public final class JobFindings {
     }
 
     private Isolation isolation = Isolation.UNLOCKED;
-    private boolean needsReplica;
-    private boolean needsLocks;
-    private boolean awaitsLocks;
-    private boolean needsParts;
-    private boolean isBlind;
-    private boolean followsEarlierWrites;
-    private boolean isInBackground;
-    private boolean needsAllStripes;
-    private boolean needsPages;
+
+    /** One bit for each {@link Finding}, by its ordinal. */
+    private int found;
 
     private int missedPages;
     private int fetchedPages;
@@ -57,16 +72,8 @@ public final class JobFindings {
 
     /** The job's object stands for the next job from now on. */
     public void clear() {
+        found = 0;
         isolation = Isolation.UNLOCKED;
-        needsReplica = false;
-        needsLocks = false;
-        awaitsLocks = false;
-        needsParts = false;
-        isBlind = false;
-        followsEarlierWrites = false;
-        isInBackground = false;
-        needsAllStripes = false;
-        needsPages = false;
         missedPages = 0;
         fetchedPages = 0;
         retries = 0;
@@ -77,85 +84,12 @@ public final class JobFindings {
         claimant = null;
     }
 
-    /** Only a replica may run the job, under its slot's lock. */
-    public void needReplica() {
-        needsReplica = true;
+    public void note(Finding finding) {
+        found |= 1 << finding.ordinal();
     }
 
-    public boolean needsReplica() {
-        return needsReplica;
-    }
-
-    /** The job takes the locks of its keys whatever it does: it queues for a slot, or its events need an order. */
-    public void needLocks() {
-        needsLocks = true;
-    }
-
-    public boolean needsLocks() {
-        return needsLocks;
-    }
-
-    /** The job has tried for locks in vain, and waits for them from now on. */
-    public void awaitLocks() {
-        awaitsLocks = true;
-    }
-
-    public boolean awaitsLocks() {
-        return awaitsLocks;
-    }
-
-    /** An owner has handed the job back, because it has to run in parts. */
-    public void needParts() {
-        needsParts = true;
-    }
-
-    public boolean needsParts() {
-        return needsParts;
-    }
-
-    /** The handler has made all its changes without a read, so no records are fetched ahead. */
-    public void noteBlind() {
-        isBlind = true;
-    }
-
-    public boolean isBlind() {
-        return isBlind;
-    }
-
-    /** Somebody hears the job's messages, so the job waits for the earlier writes of its client. */
-    public void followEarlierWrites() {
-        followsEarlierWrites = true;
-    }
-
-    public boolean followsEarlierWrites() {
-        return followsEarlierWrites;
-    }
-
-    /** A command of the job takes long. It keeps writers from its keys, and runs on a script thread. */
-    public void goToBackground() {
-        isInBackground = true;
-    }
-
-    public boolean isInBackground() {
-        return isInBackground;
-    }
-
-    /** The stripes of the keys that the job names are not enough. */
-    public void needAllStripes() {
-        needsAllStripes = true;
-    }
-
-    public boolean needsAllStripes() {
-        return needsAllStripes;
-    }
-
-    /** A change of a tree is too large for a delta, so the job uses no resident trees, and writes pages. */
-    public void needPages() {
-        needsPages = true;
-    }
-
-    public boolean needsPages() {
-        return needsPages;
+    public boolean has(Finding finding) {
+        return (found & 1 << finding.ordinal()) != 0;
     }
 
     /** A read runs under locks: it has not found its records at one moment, or a key has expired. */
@@ -267,7 +201,7 @@ public final class JobFindings {
 
     /** Whether the job runs with a suspension. */
     public boolean isLong() {
-        return walksUnderLocks() || isInBackground || (scripts != null && scripts.isLong());
+        return walksUnderLocks() || has(Finding.IN_BACKGROUND) || (scripts != null && scripts.isLong());
     }
 
     public Collection<Key> undeclaredKeys() {

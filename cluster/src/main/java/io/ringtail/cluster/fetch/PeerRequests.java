@@ -1,8 +1,12 @@
 package io.ringtail.cluster.fetch;
 
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.MemberSet;
+import io.ringtail.cluster.topology.Topology;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Asks other members for locks, and for what became of a client's writes there. Confined to the loop. */
 public interface PeerRequests {
@@ -20,22 +24,54 @@ public interface PeerRequests {
     /**
      * Asks a member, which may be this one, how many nodes have what it has written for a client.
      *
-     * @param sync whether the member is to sync its log first, whatever its policy
-     * @param listener told once, not from within this call
+     * @param told once, not from within this call; null if the member could not be asked, or did not answer in time
      */
-    void ask(long memberId, long client, boolean sync, CopiesListener listener);
+    void ask(long memberId, Question question, Consumer<@Nullable Answer> told);
 
-    /** Told what a member has said of a client's writes. */
-    interface CopiesListener {
-        /**
-         * @param synced whether its log was synced after it was asked
-         * @param copies the fewest nodes that have one of the writes; 0 when the member knows nothing of the client
-         * @param settled whether all replicas have all of it
-         * @param acceptors who have accepted any of it, valid until this returns
-         */
-        void told(boolean synced, int copies, boolean settled, MemberSet acceptors);
+    /**
+     * COPIES, as {@code node-protocol.md} specifies it: who has what the receiver has written for a client.
+     *
+     * @param client by the name that the sender has given it
+     * @param sync whether the receiver is to sync its log first
+     */
+    record Question(long client, boolean sync) {
+        public static Question read(MessageReader body) {
+            Question question = new Question(body.readLong(), body.readBoolean());
+            body.finish();
+            return question;
+        }
 
-        /** It could not be asked, or did not answer in time. */
-        void failed();
+        public MessageWriter write(MessageWriter message) {
+            return message.writeLong(client).writeBoolean(sync);
+        }
+    }
+
+    /**
+     * @param synced whether the log was synced
+     * @param copies the fewest nodes that have something of it; 0 when nothing is known of the client
+     * @param settled whether all replicas have all of it
+     * @param acceptors the members that have accepted any of it
+     */
+    record Answer(boolean synced, int copies, boolean settled, MemberSet acceptors) {
+        public static Answer read(MessageReader body) {
+            boolean synced = body.readBoolean();
+            int copies = body.readByte();
+            boolean settled = body.readBoolean();
+            MemberSet acceptors = new MemberSet();
+            int count = body.readVarint(Topology.MAX_MEMBERS);
+            for (int i = 0; i < count; i++) {
+                acceptors.add(body.readLong());
+            }
+            body.finish();
+            return new Answer(synced, copies, settled, acceptors);
+        }
+
+        public MessageWriter write(MessageWriter message) {
+            message.writeBoolean(synced).writeByte(copies).writeBoolean(settled).writeVarint(acceptors.count());
+            for (int i = 0; i < acceptors.count(); i++) {
+                message.writeLong(acceptors.id(i));
+            }
+            return message;
+        }
     }
 }

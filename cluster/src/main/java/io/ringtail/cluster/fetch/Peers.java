@@ -8,6 +8,7 @@ import io.ringtail.cluster.quorum.Reachability;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.transport.Loop;
@@ -33,9 +34,14 @@ public record Peers(
         Supplier<@Nullable String> refusal,
         VersionGate versions) {
 
+    /** What this node knows of all shards. */
+    public LocalShards local() {
+        return leaders.at.node;
+    }
+
     /** Whether writes of a key at a level go through its leader. */
     public boolean isLed(Key key, @Nullable ConsistencyLevel level) {
-        return leaders.node.isActive() && leaders.node.shards().isStrict(key, level, true);
+        return local().isLed(key, level, true);
     }
 
     /** Whether all members know entries whose changes are in chunks. */

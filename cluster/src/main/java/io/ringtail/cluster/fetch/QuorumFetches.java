@@ -7,15 +7,17 @@ import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
-import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +32,12 @@ final class QuorumFetches {
     /** Smaller values are fetched even if the command looks at a part of them only. */
     static final int LEFT_BYTES_MIN = 4096;
 
+    private static final int UNCOUNTED_BYTES_MAX = 256 << 10;
+
+    /** Larger values are counted toward the clients' memory, which the quorum read does. */
+    final ValuePart uncounted = new ValuePart().bytes(0, UNCOUNTED_BYTES_MAX - 1);
+
     private final RunContext context;
-    private final StoreSession store;
     private final Peers peers;
     private final FetchedMemory memory;
     private final BiPredicate<ClientState, FetchedRecord> readAtLeader;
@@ -39,24 +45,21 @@ final class QuorumFetches {
     private final Quorums quorums;
     private final Loop loop;
     private final Record probe = new Record();
-    private final SyncedFetches synced;
     private final Key[] prefetched = new Key[ReplicaData.PREFETCH_MAX];
 
     QuorumFetches(
             RunContext context,
-            StoreSession store,
             Peers peers,
             FetchedMemory memory,
             BiPredicate<ClientState, FetchedRecord> readAtLeader) {
         this.context = context;
-        this.store = store;
+
         this.peers = peers;
         this.memory = memory;
         this.readAtLeader = readAtLeader;
         selfId = peers.selfId();
         quorums = peers.quorums();
         loop = peers.loop();
-        synced = new SyncedFetches(peers);
     }
 
     /** Has all replicas confirm what this node holds of a key; whether there is nothing to wait for. */
@@ -144,18 +147,69 @@ final class QuorumFetches {
         for (int i = 0; i < count; i++) {
             prefetched[i] = of.entry(first + i).key;
         }
-        store.prefetch(prefetched, count, true);
+        context.session.prefetch(prefetched, count, true);
     }
 
+    /**
+     * Fetches the record of a read from this node's own store, also from its disk, if its slot is in sync. Another replica
+     * confirms the stamp, and does not have to read its disk too. Returns false, with nothing done, if the record has to
+     * be read at a quorum.
+     */
     private boolean readSynced(ClientState client, FetchedRecord entry) {
+        Key key = entry.key;
+        Shards shards = peers.local().shards();
+        boolean isInSync = client.reply.mayBeShown()
+                && !client.intent.writes()
+                && client.trace() == null
+                && !client.pending.mayLackWrite(key)
+                && shards.isPlain(key, client.recordLevel(), false)
+                && peers.isReplicaOf(shards.ring, key)
+                && shards.stamps.of(key) instanceof SlotStamp stamp
+                && stamp.readableCount() != SlotStamp.NOT_IN_SYNC;
+        if (!isInSync) {
+            return false;
+        }
         int number = client.fetched.number();
-        return synced.begin(client, entry.key, record -> {
+        // It is given null if the record has to be read at a quorum after all.
+        Consumer<@Nullable Record> told = record -> {
             if (client.fetched.number() == number && record == null) {
                 read(client, entry, false, loop.nanoTime());
             } else if (client.fetched.number() == number && record != null) {
                 answered(client, entry, record, null);
             }
+        };
+        if (confirmSynced(client, key, told)) {
+            return true;
+        }
+        Key own = new Key().setEncoded(key.bytes(), 0, key.size());
+        return loop.offload(() -> {
+            quorums.loadWaiting(own, uncounted);
+            loop.execute(() -> {
+                quorums.beginTurn();
+                if (!confirmSynced(client, own, told)) {
+                    told.accept(null);
+                }
+            });
         });
+    }
+
+    /** Returns false if the record is not at hand, or nobody can confirm it. */
+    private boolean confirmSynced(ClientState client, Key key, Consumer<@Nullable Record> told) {
+        Record record = new Record();
+        ReadGroup group = new ReadGroup();
+        try {
+            if (!quorums.readHere(key, client.recordLevel(), record, uncounted, group, 0)
+                    || record.isPart()
+                    || group.isDone()) {
+                return false;
+            }
+        } catch (UncheckedIOException e) {
+            // The quorum read meets the damage too, and asks another replica.
+            return false;
+        }
+        Record kept = record.detach();
+        group.whenDone(() -> told.accept(group.isDoubtful() ? null : kept));
+        return true;
     }
 
     private void read(ClientState client, FetchedRecord entry, boolean versionsOnly, long nowNanos) {

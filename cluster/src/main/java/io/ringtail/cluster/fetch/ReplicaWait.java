@@ -92,11 +92,7 @@ public final class ReplicaWait {
             return synced;
         }
         // What is accepted from now on has to be synced too.
-        whenReached(wanted, () -> {
-            if (!isOver && unanswered == 0) {
-                ask();
-            }
-        });
+        whenReached(wanted, this::askAgain);
         throw Pause.CALLBACK.restart();
     }
 
@@ -160,21 +156,14 @@ public final class ReplicaWait {
         for (int i = 0; i < copies.carrierCount(); i++) {
             long carrier = copies.carrier(i);
             unanswered++;
-            peers.requests().ask(carrier, copies.clientName(), false, new PeerRequests.CopiesListener() {
-                @Override
-                public void told(boolean synced, int count, boolean settled, MemberSet acceptors) {
-                    if (!isOver) {
-                        copies.told(carrier, count, settled, acceptors);
-                        answered();
-                    }
+            peers.requests().ask(carrier, new PeerRequests.Question(copies.clientName(), false), answer -> {
+                if (isOver) {
+                    return;
                 }
-
-                @Override
-                public void failed() {
-                    if (!isOver) {
-                        answered();
-                    }
+                if (answer != null) {
+                    copies.told(carrier, answer);
                 }
+                answered();
             });
         }
         answered();
@@ -203,26 +192,19 @@ public final class ReplicaWait {
         int[] missing = new int[1];
         for (int i = 0; i < holders.count(); i++) {
             boolean here = holders.id(i) == peers.selfId();
-            peers.requests().ask(holders.id(i), 0, true, new PeerRequests.CopiesListener() {
-                @Override
-                public void told(boolean synced, int count, boolean settled, MemberSet acceptors) {
-                    if (isOver) {
-                        return;
-                    }
-                    if (here) {
-                        syncedHere = synced;
-                        syncFailed = !synced;
-                    }
-                    missing[0] += synced ? 0 : 1;
-                    if (--unanswered == 0) {
-                        syncedCopies = Math.max(0, held - missing[0]);
-                        asked();
-                    }
+            peers.requests().ask(holders.id(i), new PeerRequests.Question(0, true), answer -> {
+                if (isOver) {
+                    return;
                 }
-
-                @Override
-                public void failed() {
-                    told(false, 0, false, holders);
+                boolean synced = answer != null && answer.synced();
+                if (here) {
+                    syncedHere = synced;
+                    syncFailed = !synced;
+                }
+                missing[0] += synced ? 0 : 1;
+                if (--unanswered == 0) {
+                    syncedCopies = Math.max(0, held - missing[0]);
+                    asked();
                 }
             });
         }
@@ -235,12 +217,12 @@ public final class ReplicaWait {
 
     /** Also when there is nobody to be asked: hints may have brought what a replica lacked. */
     private void askLater() {
-        loop.schedule(
-                () -> {
-                    if (!isOver && unanswered == 0) {
-                        ask();
-                    }
-                },
-                ASK_AGAIN_MILLIS);
+        loop.schedule(this::askAgain, ASK_AGAIN_MILLIS);
+    }
+
+    private void askAgain() {
+        if (!isOver && unanswered == 0) {
+            ask();
+        }
     }
 }

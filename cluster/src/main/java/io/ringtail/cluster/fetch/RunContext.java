@@ -9,6 +9,7 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** What the sources and commits of one thread share: the node's data, and whose job runs. Confined to the thread. */
 public final class RunContext {
     public final Store store;
+    public final StoreSession session;
     public final NodeClock clock;
     public final Predicate<Key> keepsSiblings;
     public final StoreReader reader;
@@ -24,17 +26,24 @@ public final class RunContext {
     public final Overlay overlay;
     public final CriticalSection section;
 
+    /** Null on a node that can have no others. */
+    public final @Nullable Peers peers;
+
     private ClientState client = new ClientState();
     private @Nullable Ring ring;
 
     public RunContext(
             Store store,
+            StoreSession session,
+            @Nullable Peers peers,
             NodeClock clock,
             Predicate<Key> keepsSiblings,
             StoreReader reader,
             StoreCommit storeCommit,
             Overlay overlay) {
         this.store = store;
+        this.session = session;
+        this.peers = peers;
         this.clock = clock;
         this.keepsSiblings = keepsSiblings;
         this.reader = reader;
@@ -62,6 +71,10 @@ public final class RunContext {
     /** As the job began. Only in a cluster. */
     public Ring ring() {
         return Objects.requireNonNull(ring);
+    }
+
+    public boolean isReplicaOf(Key key) {
+        return peers == null || peers.isReplicaOf(ring(), key);
     }
 
     /** Whether the client's reads of a key find every acknowledged write. */

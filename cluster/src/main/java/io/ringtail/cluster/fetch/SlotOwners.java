@@ -1,29 +1,39 @@
 package io.ringtail.cluster.fetch;
 
-import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.VersionGate.Verdict;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.quorum.RequestTrace;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.route.Places;
+import io.ringtail.cluster.shard.Claim;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Finds the owners of slots for one event loop. Confined to the loop. */
 public final class SlotOwners {
     private final Peers peers;
+    private final LocalShards local;
 
     public SlotOwners(Peers peers) {
         this.peers = peers;
+        this.local = peers.local();
     }
 
     public Places placesOf(ClientState client) {
-        return new ClientPlaces(peers, client);
+        return new ClientPlaces(client);
     }
 
     /**
@@ -37,14 +47,14 @@ public final class SlotOwners {
 
     /** The leader of a shard, as {@link Places#leader} tells it. */
     public long leader(ClientState client, Shard shard) {
-        return new ClientPlaces(peers, client).leader(shard);
+        return new ClientPlaces(client).leader(shard);
     }
 
     private long place(ClientState client, Key key, boolean isLed) {
         Places places = placesOf(client);
-        return isLed && peers.leaders().node.isActive()
+        return isLed && local.isActive()
                 ? places.leader(key)
-                : places.primary(key, client.findings().needsReplica());
+                : places.primary(key, client.findings().has(Finding.NEEDS_REPLICA));
     }
 
     public boolean isLed(Key key) {
@@ -57,9 +67,8 @@ public final class SlotOwners {
      * @param then is told false if that could not be found out, or has taken too long
      */
     public void afterLockHolders(Key key, Consumer<Boolean> then) {
-        Leadership leadership = peers.leaders().node;
         boolean isLed = isLed(key);
-        if (isLed && leadership.shards().of(key).term() != 0 && !leadership.locks.isHeldAlone(key.slot())) {
+        if (isLed && local.shards().of(key).term() != 0 && !local.locks.isHeldAlone(key.slot())) {
             then.accept(true);
             return;
         }
@@ -74,7 +83,7 @@ public final class SlotOwners {
             return;
         }
         LockGrant.Request request =
-                new LockGrant.Request(key.slot(), isLed ? leadership.shards().of(key) : null);
+                new LockGrant.Request(key.slot(), isLed ? local.shards().of(key) : null);
         List<LockGrant> grants = new ArrayList<>(1);
         grants.add(peers.requests().borrow(lender == 0 ? peers.selfId() : lender, List.of(request), true, isGranted -> {
             // A grant whose answer could not be read is told twice.
@@ -87,7 +96,7 @@ public final class SlotOwners {
 
     /** Counts a command of one of this node's own clients that needs a leader. */
     public void countOwnCommand() {
-        peers.leaders().countOwnCommand();
+        peers.leaders().at.countOwnCommand();
     }
 
     /** Whether a command that has found no leader, or no lock, is to try again. */
@@ -98,7 +107,7 @@ public final class SlotOwners {
 
     /** How long a job may wait for a leader, or for its answer. */
     public long patienceMillis() {
-        return peers.leaders().patienceMillis();
+        return peers.leaders().at.patienceMillis();
     }
 
     /** By which other nodes know a client. */
@@ -112,8 +121,7 @@ public final class SlotOwners {
      * @throws QuorumException when none of the key's replicas can be reached
      */
     public long primary(ClientState client, Key key) {
-        return new ClientPlaces(peers, client)
-                .firstInReach(key, client.findings().needsReplica());
+        return new ClientPlaces(client).firstInReach(key, client.findings().has(Finding.NEEDS_REPLICA));
     }
 
     /** Throws if a client's write of a key would be refused now. */
@@ -152,5 +160,108 @@ public final class SlotOwners {
     /** How many nodes have a client's write of a key when the write is answered. */
     public int copiesOf(ClientState client, Key key) {
         return peers.quorums().quorumOfWrite(key, client.writeLevel());
+    }
+
+    /** The leaders and primaries that one event loop reaches now, at the levels of one client. Confined to the loop. */
+    private final class ClientPlaces implements Places {
+
+        private final ClientState client;
+
+        ClientPlaces(ClientState client) {
+            this.client = client;
+        }
+
+        @Override
+        public boolean isLed(Key key, boolean writes) {
+            return local.isLed(key, writes ? client.writeLevel() : client.readLevel(), writes);
+        }
+
+        @Override
+        public boolean isClearingLed() {
+            return local.isActive() && !local.shards().allStrict().isEmpty();
+        }
+
+        @Override
+        public boolean shareLock(Key one, Key other) {
+            return one.slot() == other.slot()
+                    && local.shards().of(one) == local.shards().of(other);
+        }
+
+        @Override
+        public boolean isReplicaOf(Key key) {
+            return peers.isReplicaOf(peers.ringView().ring(), key);
+        }
+
+        @Override
+        public boolean keepsSiblings(Key key) {
+            Ring ring = peers.ringView().ring();
+            return ring.anyKeepsSiblings() && keyspace(ring, key).keepsSiblings();
+        }
+
+        private static Keyspace keyspace(Ring ring, Key key) {
+            return ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        }
+
+        @Override
+        public long leader(Key key) {
+            Shard shard = local.shards().of(key);
+            long leader = leader(shard);
+            RequestTrace trace = client.trace();
+            if (trace != null) {
+                Claim.trace(trace, local.routes().of(shard));
+            }
+            if (leader == NOBODY) {
+                peers.quorums().checkWritable(key, ConsistencyLevel.QUORUM);
+            }
+            return leader;
+        }
+
+        long leader(Shard shard) {
+            Claim claim = peers.leaders().at.leader(local.routes(), shard);
+            return claim == null ? NOBODY : claim.memberId() == peers.selfId() ? SELF : claim.memberId();
+        }
+
+        /** While all is well, jobs of all levels meet at the leader's lock. */
+        @Override
+        public long primary(Key key, boolean needsReplica) {
+            boolean mayFollow =
+                    local.isActive() && !peers.ringView().ring().datacenters().areSeveral();
+            long leader = mayFollow ? leader(local.shards().of(key)) : NOBODY;
+            return leader == NOBODY ? firstInReach(key, needsReplica) : leader;
+        }
+
+        /** The first member of the key's preference list that can be reached. */
+        long firstInReach(Key key, boolean needsReplica) {
+            Ring ring = peers.ringView().ring();
+            Keyspace keyspace = keyspace(ring, key);
+            ReplicaSet replicas = ring.replicas(keyspace, key.token());
+            int[] preference = replicas.preference();
+            // A node that stands in does not hold what it writes, and could not tell which of its own writes it has
+            // seen.
+            boolean mayStandIn = keyspace.sloppy() && !keyspace.keepsSiblings() && !needsReplica;
+            int listed = mayStandIn ? preference.length : replicas.count();
+            ConsistencyLevel level = Objects.requireNonNullElse(client.writeLevel(), keyspace.writeLevel());
+            // What need not wait for another data center is not carried out there.
+            boolean stays = level.scope() == ConsistencyLevel.Scope.LOCAL
+                    && ring.datacenters().areSeveral();
+            int here = stays ? ring.datacenterOf(peers.selfId()) : 0;
+            for (int i = 0; i < listed; i++) {
+                if (stays && ring.datacenters().of(preference[i]) != here) {
+                    continue;
+                }
+                long memberId = ring.topology().members().get(preference[i]).id();
+                if (memberId == peers.selfId()) {
+                    return SELF;
+                }
+                if (peers.reachability().isReachable(memberId)) {
+                    return memberId;
+                }
+            }
+            throw new QuorumException(
+                    stays
+                            ? "NOREPLICAS none of the key's replicas in data center '"
+                                    + ring.datacenters().name(here) + "' can be reached, if it has any"
+                            : "NOREPLICAS none of the key's " + listed + " replicas can be reached");
+        }
     }
 }

@@ -2,7 +2,9 @@ package io.ringtail.cluster.fetch;
 
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.MemberSet;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who has what one client has written: what was written here, counted as it is accepted, and what other nodes wrote for
@@ -12,18 +14,27 @@ import java.util.Arrays;
  * counting; one carried out elsewhere a look into a short list.
  */
 final class WrittenCopies {
+    /** A member that has carried out commands of the client. */
+    private static final class Carrier {
+        final long id;
+
+        /** The least that is known of what it has written: what its answers promised, or what it has told. */
+        int copies = Integer.MAX_VALUE;
+
+        boolean isSettled;
+
+        Carrier(long id) {
+            this.id = id;
+        }
+    }
+
     /** Of what was written here; of a command carried out for another node it is that node's client's. */
     final Acceptances own = new Acceptances();
 
     /** By which others know the client; 0 before any of its commands was carried out elsewhere. */
     private long clientName;
 
-    private long[] carriers = new long[0];
-    /** The least that is known of what a carrier has written: what its answers promised, or what it has told. */
-    private int[] copies = new int[0];
-
-    private boolean[] settled = new boolean[0];
-    private int carrierCount;
+    private final List<Carrier> carriers = new ArrayList<>(0);
     private boolean isToldOf;
     private final MemberSet acceptors = new MemberSet();
 
@@ -42,38 +53,24 @@ final class WrittenCopies {
     void carriedBy(long memberId, int atLeast) {
         if (isToldOf) {
             isToldOf = false;
-            forgetSettled();
+            carriers.removeIf(each -> each.isSettled);
         }
-        for (int i = 0; i < carrierCount; i++) {
-            if (carriers[i] == memberId) {
-                copies[i] = Math.min(copies[i], atLeast);
-                settled[i] = false;
-                return;
-            }
+        Carrier carrier = find(memberId);
+        if (carrier == null) {
+            carrier = new Carrier(memberId);
+            carriers.add(carrier);
         }
-        if (carrierCount == carriers.length) {
-            int capacity = Math.max(2, 2 * carrierCount);
-            carriers = Arrays.copyOf(carriers, capacity);
-            copies = Arrays.copyOf(copies, capacity);
-            settled = Arrays.copyOf(settled, capacity);
-        }
-        carriers[carrierCount] = memberId;
-        copies[carrierCount] = atLeast;
-        settled[carrierCount] = false;
-        carrierCount++;
+        carrier.copies = Math.min(carrier.copies, atLeast);
+        carrier.isSettled = false;
     }
 
-    private void forgetSettled() {
-        int kept = 0;
-        for (int i = 0; i < carrierCount; i++) {
-            if (!settled[i]) {
-                carriers[kept] = carriers[i];
-                copies[kept] = copies[i];
-                settled[kept] = false;
-                kept++;
+    private @Nullable Carrier find(long memberId) {
+        for (int i = 0; i < carriers.size(); i++) {
+            if (carriers.get(i).id == memberId) {
+                return carriers.get(i);
             }
         }
-        carrierCount = kept;
+        return null;
     }
 
     long clientName() {
@@ -81,21 +78,20 @@ final class WrittenCopies {
     }
 
     int carrierCount() {
-        return carrierCount;
+        return carriers.size();
     }
 
     long carrier(int index) {
-        return carriers[index];
+        return carriers.get(index).id;
     }
 
     /** A carrier has said how many have what it wrote; 0 when it does not know. */
-    void told(long memberId, int known, boolean isSettled, MemberSet by) {
-        acceptors.addAll(by);
-        for (int i = 0; i < carrierCount && known > 0; i++) {
-            if (carriers[i] == memberId) {
-                copies[i] = known;
-                settled[i] = isSettled;
-            }
+    void told(long memberId, PeerRequests.Answer answer) {
+        acceptors.addAll(answer.acceptors());
+        Carrier carrier = find(memberId);
+        if (carrier != null && answer.copies() > 0) {
+            carrier.copies = answer.copies();
+            carrier.isSettled = answer.settled();
         }
     }
 
@@ -104,8 +100,8 @@ final class WrittenCopies {
      */
     int elsewhere() {
         int fewest = Integer.MAX_VALUE;
-        for (int i = 0; i < carrierCount; i++) {
-            fewest = Math.min(fewest, copies[i]);
+        for (Carrier carrier : carriers) {
+            fewest = Math.min(fewest, carrier.copies);
         }
         return fewest;
     }
@@ -115,8 +111,8 @@ final class WrittenCopies {
         MemberSet all = new MemberSet();
         all.addAll(own.acceptors());
         all.addAll(acceptors);
-        for (int i = 0; i < carrierCount; i++) {
-            all.add(carriers[i]);
+        for (Carrier carrier : carriers) {
+            all.add(carrier.id);
         }
         return all;
     }

@@ -4,7 +4,6 @@ import io.ringtail.cluster.election.Candidate;
 import io.ringtail.cluster.election.Voter;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.quorum.AwaitedLog;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.Reachability;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -12,13 +11,9 @@ import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replication.Follower;
 import io.ringtail.cluster.replication.Proposer;
-import io.ringtail.cluster.shard.Claim;
-import io.ringtail.cluster.shard.Routes;
-import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Status;
 import io.ringtail.cluster.stamp.StampQuery;
-import io.ringtail.cluster.submit.OtherClients;
 import io.ringtail.cluster.submit.Submission;
 import io.ringtail.cluster.submit.SubmittedWrites;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -40,17 +35,14 @@ public final class Leaders {
      */
     public record Around(
             Loop loop, Calls calls, Quorums quorums, ReplicaData data, Reachability reachability, HintSink hints,
-            OtherClients otherClients, LongPredicate isDown) {}
+            SubmittedWrites.OtherClients otherClients, LongPredicate isDown) {}
 
     public final Leadership node;
     public final Proposer proposer;
 
-    /** The owner of the loop tells it how far the commit log is. */
-    public final AwaitedLog awaitedLog;
-
     public final ShardLoop at;
 
-    private final OtherClients otherClients;
+    private final SubmittedWrites.OtherClients otherClients;
     private final Follower follower;
     private final Voter voter;
     private final List<Submission> submissions = new ArrayList<>();
@@ -59,7 +51,6 @@ public final class Leaders {
         this.node = node;
         otherClients = around.otherClients;
         at = new ShardLoop(node.local, around.loop, around.calls, around.quorums, around.data, around.reachability);
-        awaitedLog = at.awaitedLog;
         follower = new Follower(at, node.log);
         voter = new Voter(at, node.log);
         proposer = new Proposer(at, node.log, follower, around.hints, around.isDown);
@@ -128,29 +119,7 @@ public final class Leaders {
             follower.forget(in);
         }
         while (type == MessageType.RENEW && in.remaining() > 0) {
-            at.node.renew(node.shards().of(in.readLong()), in.readLong());
+            at.node.renew(at.node.shards().of(in.readLong()), in.readLong());
         }
-    }
-
-    // ---- see ShardLoop
-
-    public boolean reaches(long memberId) {
-        return at.reaches(memberId);
-    }
-
-    public @Nullable Claim leader(Routes routes, Shard shard) {
-        return at.leader(routes, shard);
-    }
-
-    public void countOwnCommand() {
-        at.countOwnCommand();
-    }
-
-    public long patienceMillis() {
-        return at.patienceMillis();
-    }
-
-    public void askForPromisedTerms(List<Shard> shards) {
-        at.askForPromisedTerms(shards);
     }
 }

@@ -4,35 +4,27 @@ import io.ringtail.cluster.election.Campaign;
 import io.ringtail.cluster.election.Candidacy;
 import io.ringtail.cluster.election.Candidate;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.replica.NodeClock;
-import io.ringtail.cluster.replica.UnappliedKeys;
-import io.ringtail.cluster.replication.EntryListener;
 import io.ringtail.cluster.replication.EntryLog;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Routes;
-import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.shard.Status;
 import io.ringtail.cluster.stamp.Stamps;
 import io.ringtail.engine.Store;
-import io.ringtail.engine.record.Key;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A node's part in leading and following. It only wires. Made with the node. Safe for concurrent use. */
 public final class Leadership {
-    public final SlotLocks locks;
-    public final UnappliedKeys unapplied;
     public final Stamps stamps;
 
-    final LocalShards local;
-    final EntryLog log;
+    public final LocalShards local;
+    public final EntryLog log;
     final Candidacy candidacy = new Candidacy();
     volatile @Nullable Campaign campaign;
 
@@ -47,8 +39,6 @@ public final class Leadership {
             Store store, RingView ringView, NodeClock clock, QuorumOptions options, int protocolVersion,
             long randomId) {
         local = new LocalShards(store, ringView, clock, options, protocolVersion, randomId, this::reconsider);
-        locks = local.locks;
-        unapplied = local.unapplied;
         stamps = local.stamps;
         log = new EntryLog(local, store.notes());
         local.locked(log::replay);
@@ -66,7 +56,7 @@ public final class Leadership {
     public void start(BooleanSupplier isMember) {
         Candidate first = Objects.requireNonNull(candidate);
         Campaign begun = new Campaign(first, candidacy, isMember);
-        local.setActive(local.protocolVersion >= ProtocolVersion.LEADERS && !has(Flaw.NO_LEADERS));
+        local.setActive(local.protocolVersion >= ProtocolVersion.LEADERS && !local.has(Flaw.NO_LEADERS));
         campaign = begun;
         first.at().loop.execute(begun::tick);
     }
@@ -110,7 +100,7 @@ public final class Leadership {
     /** On the control loop, so that no event loop has to work the shards out. */
     public void ringChanged() {
         if (!local.ringView.ring().hasOnly(local.selfId)) {
-            Shards ignored = shards();
+            Shards ignored = local.shards();
         }
         reconsider();
     }
@@ -139,63 +129,18 @@ public final class Leadership {
         return leaderlessCount() > 0 && candidacy.hasFitMember();
     }
 
-    /** Lets go of a lock of this node whose entry has ended. */
-    public void release(long shardId, long term, int slot, EntryListener.Fate fate) {
-        fate.release(local, shardId, term, slot);
-    }
-
     // ---- see LocalShards and EntryLog
 
     public boolean isActive() {
         return local.isActive();
     }
 
-    public Shards shards() {
-        return local.shards();
-    }
-
     public Routes routes() {
         return local.routes();
     }
 
-    public boolean has(Flaw flaw) {
-        return local.has(flaw);
-    }
-
-    public void doubt(Shard shard, long term) {
-        local.doubt(shard, term);
-    }
-
-    public boolean mayBeWritten(Key key) {
-        return local.mayBeWritten(key);
-    }
-
-    public boolean mayLackRoom() {
-        return local.mayLackRoom();
-    }
-
-    public boolean isReelected(int partition) {
-        return local.isReelected(partition);
-    }
-
-    public boolean isAtRest() {
-        return local.isAtRest();
-    }
-
     public long leaderlessCount() {
         return local.leaderlessCount();
-    }
-
-    public boolean hasLedHandover(LongPredicate isUp) {
-        return local.hasLedHandover(isUp);
-    }
-
-    public long changeCount() {
-        return log.changeCount();
-    }
-
-    public boolean hasChangedSince(long count) {
-        return log.hasChangedSince(count);
     }
 
     public long heldThrough(long hlc) {

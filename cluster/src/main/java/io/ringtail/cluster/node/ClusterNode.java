@@ -398,7 +398,7 @@ public final class ClusterNode implements RingView {
 
     /** Slots locked by commands under way. */
     public int lockedSlots() {
-        return leadership.locks.heldCount();
+        return leadership.local.locks.heldCount();
     }
 
     /** A name for a client, by which other nodes know whose commands they carry out; none before had it. */

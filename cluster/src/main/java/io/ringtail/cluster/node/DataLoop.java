@@ -94,7 +94,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
         SlotCounts counts = (database, firstSlot, endSlot, taker) ->
                 node.local().census().countEach(database, firstSlot, endSlot, taker::slot);
         ReplicaData data = new ReplicaData(
-                node.store(), node.settledTimes(), node.leadership().unapplied, node.leadership().stamps, counts,
+                node.store(), node.settledTimes(), node.leadership().local.unapplied, node.leadership().stamps, counts,
                 node.options().flaws());
         quorums = new Quorums(
                 node.selfId(), calls, loop, node, reachability, data, node.clock(), hints, options, beginTurn);
@@ -109,7 +109,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
         peers = new Peers(
                 node.selfId(), loop, quorums, node, reachability, leaders, this, node::refusal, versionGate());
         execution = Execution.onLoop(node.local(), peers);
-        lentLocks = new LentLocks(this, node, (int) leaders.patienceMillis());
+        lentLocks = new LentLocks(this, node, (int) leaders.at.patienceMillis());
     }
 
     /** Counts who accepts what this node writes for a client of another member. */
@@ -226,7 +226,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
         MessageType type = reader.begin(message, offset, size);
         if (type == MessageType.COPIES) {
             long id = reader.readLong();
-            CopiesMessage.Question asked = CopiesMessage.Question.read(reader);
+            Question asked = Question.read(reader);
             tellCopies(from, id, new OtherClient(from.memberId(), asked.client()), asked.sync());
         } else if (!leaders.request(from, type, reader)
                 && !replica.request(from, type, reader)
@@ -291,19 +291,19 @@ public final class DataLoop implements TransportListener, PeerRequests {
     public void endTurn(long position, @Nullable String failure) {
         replica.replies.endTurn(position, failure);
         quorums.logged(position, failure);
-        leaders.awaitedLog.logged(position, failure);
+        leaders.at.awaitedLog.logged(position, failure);
     }
 
     public void durable(long position) {
         replica.replies.durable(position);
         quorums.durable(position);
-        leaders.awaitedLog.durable(position);
+        leaders.at.awaitedLog.durable(position);
     }
 
     public void durableNoMore(String failure) {
         replica.replies.durableNoMore(failure);
         quorums.durableNoMore(failure);
-        leaders.awaitedLog.durableNoMore(failure);
+        leaders.at.awaitedLog.durableNoMore(failure);
     }
 
     /** The log of the hints is durable up to {@code position}. */
@@ -332,26 +332,25 @@ public final class DataLoop implements TransportListener, PeerRequests {
     }
 
     @Override
-    public void ask(long memberId, long client, boolean sync, CopiesListener listener) {
+    public void ask(long memberId, Question asked, Consumer<@Nullable Answer> told) {
         if (memberId == node.selfId()) {
-            syncHere(synced -> listener.told(synced, 0, false, new MemberSet()), sync);
+            syncHere(synced -> told.accept(new Answer(synced, 0, false, new MemberSet())), asked.sync());
             return;
         }
-        new CopiesMessage.Question(client, sync).write(Calls.begin(question, MessageType.COPIES));
+        asked.write(Calls.begin(question, MessageType.COPIES));
         boolean sent = calls.send(memberId, question, askTimeoutMillis, new Calls.Callback() {
             @Override
             public void replied(long member, MessageType type, MessageReader body) {
-                CopiesMessage.Answer told = CopiesMessage.Answer.read(body);
-                listener.told(told.synced(), told.copies(), told.settled(), told.acceptors());
+                told.accept(Answer.read(body));
             }
 
             @Override
             public void failed(long member, boolean timedOut) {
-                listener.failed();
+                told.accept(null);
             }
         });
         if (!sent) {
-            loop.execute(listener::failed);
+            loop.execute(() -> told.accept(null));
         }
     }
 
@@ -371,9 +370,9 @@ public final class DataLoop implements TransportListener, PeerRequests {
                 synced -> {
                     beginTurn.run();
                     Acceptances known = otherClients.get(client);
-                    CopiesMessage.Answer told = known == null
-                            ? new CopiesMessage.Answer(synced, 0, false, new MemberSet())
-                            : new CopiesMessage.Answer(synced, quorums.copies(known), known.isSettled(), known.acceptors());
+                    Answer told = known == null
+                            ? new Answer(synced, 0, false, new MemberSet())
+                            : new Answer(synced, quorums.copies(known), known.isSettled(), known.acceptors());
                     told.write(Calls.beginReply(answer, MessageType.COPIES_REPLY, id));
                     if (known != null) {
                         known.told();
@@ -396,5 +395,12 @@ public final class DataLoop implements TransportListener, PeerRequests {
                 .filter(each -> each > 0)
                 .average()
                 .orElse(0);
+    }
+
+    /** Something outside of this module that exchanges one type of message over a {@link DataLoop}'s links, on the loop. */
+    @FunctionalInterface
+    public interface LinkService {
+        /** A member asks. {@code body} stands behind the id, and is valid until this returns. */
+        void request(ReplyPath from, long id, MessageReader body);
     }
 }

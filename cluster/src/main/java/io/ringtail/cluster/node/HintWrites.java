@@ -2,13 +2,11 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.hint.HintBatch;
 import io.ringtail.cluster.hint.HintSender;
-import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.replica.ReplicaClock;
+import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.topology.Member;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
@@ -16,14 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Sends hints as what they once were: records in one {@code WRITE}, each clearing of a database as a {@code CLEAR}.
  * What the member refuses because it has something later has done its duty too.
  *
- * <p>They go over an event loop's links, as all writes do; what becomes of them is told on the control loop, which
- * asks.
+ * <p>The control loop asks. The messages are made on the event loop of the {@link ReplicaSender}.
  */
 final class HintWrites implements HintSender {
     /** This node as a replica. */
@@ -34,50 +30,28 @@ final class HintWrites implements HintSender {
 
     private final long selfId;
     private final OwnReplica here;
-    private final Supplier<DataLoop> carrier;
-    private final Loop control;
+    private final ReplicaSender sender;
     private final RingView ringView;
-    private final ReplicaClock clock;
-    private final long timeoutMillis;
-    private final MessageWriter message = new MessageWriter();
     private final Key key = new Key();
     private final Record record = new Record();
 
-    /**
-     * @param carrier the loop whose links are used; {@code control} is where outcomes are told
-     * @param here what merges that of which this node has become a replica
-     */
-    HintWrites(
-            long selfId,
-            Supplier<DataLoop> carrier,
-            Loop control,
-            RingView ringView,
-            ReplicaClock clock,
-            OwnReplica here,
-            long timeoutMillis) {
+    /** @param here what merges that of which this node has become a replica */
+    HintWrites(long selfId, ReplicaSender sender, RingView ringView, OwnReplica here) {
         this.selfId = selfId;
         this.here = here;
-        this.carrier = carrier;
-        this.control = control;
+        this.sender = sender;
         this.ringView = ringView;
-        this.clock = clock;
-        this.timeoutMillis = timeoutMillis;
     }
 
     @Override
     public boolean send(long target, HintBatch batch, Consumer<Boolean> acknowledged) {
-        DataLoop loop = carrier.get();
         // What a member refuses for a time too far ahead stays refused: it is not worth another try.
-        loop.loop().execute(() -> {
-            AwaitedAnswers answers = new AwaitedAnswers(loop.calls(), control, timeoutMillis, (type, body) -> true, acknowledged);
-            answers.sendAll(() -> send(target, batch, answers));
-            message.sent();
-        });
+        sender.send(ReplicaSender.Verdict.ANY, acknowledged, lot -> send(target, batch, lot));
         return true;
     }
 
     /** On the carrier's loop. */
-    private void send(long target, HintBatch batch, AwaitedAnswers answers) {
+    private void send(long target, HintBatch batch, ReplicaSender.Lot lot) {
         List<Integer> floors = new ArrayList<>();
         List<Integer> strays = new ArrayList<>();
         List<Integer> records = new ArrayList<>();
@@ -94,24 +68,24 @@ final class HintWrites implements HintSender {
             }
         }
         if (!records.isEmpty()) {
-            answers.send(target, write(epoch, batch, records));
+            write(target, epoch, batch, records, lot);
         }
-        bringStrays(ring, batch, strays, answers);
+        bringStrays(ring, batch, strays, lot);
         for (long memberId : floors.isEmpty() ? List.<Long>of() : tellOfFloors(ring, target)) {
             for (int index : floors) {
-                answers.send(memberId, ReplicaMessages.clear(message, epoch, batch.floorHlc(index), batch.floorDatabase(index)));
+                lot.clear(memberId, epoch, batch.floorHlc(index), batch.floorDatabase(index));
             }
         }
     }
 
-    private MessageWriter write(long epoch, HintBatch batch, List<Integer> indexes) {
-        ReplicaMessages.beginWrite(message, epoch, clock.nowHlc(), indexes.size());
+    private void write(long memberId, long epoch, HintBatch batch, List<Integer> indexes, ReplicaSender.Lot lot) {
+        lot.begin(MessageType.WRITE, epoch, indexes.size());
         for (int index : indexes) {
-            ReplicaMessages.addRecord(message, batch.key(index, key), batch.record(index, record));
+            lot.addRecord(batch.key(index, key), batch.record(index, record));
         }
         // It is a slice of the batch.
         Record ignored = record.clear();
-        return message;
+        lot.send(memberId);
     }
 
     /**
@@ -140,7 +114,7 @@ final class HintWrites implements HintSender {
      * Brings what the target does not have any more, because its partition was handed over or it has gone, to all who
      * have it now: in a sloppy keyspace the hint may be all that is left of an acknowledged write.
      */
-    private void bringStrays(Ring ring, HintBatch batch, List<Integer> strays, AwaitedAnswers answers) {
+    private void bringStrays(Ring ring, HintBatch batch, List<Integer> strays, ReplicaSender.Lot lot) {
         Map<Integer, List<Integer>> byMember = new TreeMap<>();
         for (int index : strays) {
             ReplicaSet replicas = replicas(ring, batch.key(index, key));
@@ -151,22 +125,10 @@ final class HintWrites implements HintSender {
         byMember.forEach((member, indexes) -> {
             long memberId = ring.topology().members().get(member).id();
             if (memberId == selfId) {
-                bringHere(batch, indexes, answers);
+                lot.offload(() -> here.keep(batch, indexes));
                 return;
             }
-            answers.send(memberId, write(ring.epoch(), batch, indexes));
+            write(memberId, ring.epoch(), batch, indexes, lot);
         });
-    }
-
-    private void bringHere(HintBatch batch, List<Integer> indexes, AwaitedAnswers answers) {
-        Loop loop = carrier.get().loop();
-        answers.awaitOneMore();
-        boolean taken = loop.offload(() -> {
-            boolean kept = here.keep(batch, indexes);
-            loop.execute(() -> answers.answered(kept));
-        });
-        if (!taken) {
-            answers.answered(false);
-        }
     }
 }

@@ -3,13 +3,13 @@ package io.ringtail.cluster.node;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrant.Outcome;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.lock.SlotLocks.Grant;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
@@ -48,7 +48,7 @@ final class LentLocks {
 
     private final DataLoop links;
     private final ClusterNode node;
-    private final Leadership leadership;
+    private final LocalShards local;
     private final int timeoutMillis;
     private final Map<Name, Lent> grants = new LinkedHashMap<>();
     private final MessageWriter message = new MessageWriter();
@@ -58,9 +58,33 @@ final class LentLocks {
     LentLocks(DataLoop links, ClusterNode node, int timeoutMillis) {
         this.links = links;
         this.node = node;
-        this.leadership = node.leadership();
+        this.local = node.leadership().local;
         this.timeoutMillis = timeoutMillis;
         links.serve(MessageType.LOCK, this::request);
+    }
+
+    /** What both sides keep of a grant, by the index of a request. */
+    private abstract static class Granted implements LockGrant {
+        final long[] terms;
+        final Stamp[] stamps;
+        final BitSet used = new BitSet();
+
+        Granted(int requests) {
+            terms = new long[requests];
+            stamps = new Stamp[requests];
+            Arrays.fill(stamps, Stamp.NONE);
+        }
+
+        @Override
+        public final long term(int request) {
+            return terms[request];
+        }
+
+        @Override
+        public final Stamp takeStamp(int request) {
+            used.set(request);
+            return stamps[request];
+        }
     }
 
     // ---- the borrower
@@ -86,19 +110,15 @@ final class LentLocks {
         return grant;
     }
 
-    private final class Borrowed implements LockGrant, Calls.Callback {
+    private final class Borrowed extends Granted implements Calls.Callback {
         private final long number = ++borrowed;
         private final long memberId;
-        private final long[] terms;
-        private final Stamp[] stamps;
-        private final BitSet used = new BitSet();
         private final Consumer<Boolean> told;
         private boolean isSent;
 
         Borrowed(long memberId, int requests, Consumer<Boolean> told) {
+            super(requests);
             this.memberId = memberId;
-            this.terms = new long[requests];
-            this.stamps = new Stamp[requests];
             this.told = told;
         }
 
@@ -123,17 +143,6 @@ final class LentLocks {
         @Override
         public boolean asksLeader() {
             return true;
-        }
-
-        @Override
-        public long term(int request) {
-            return terms[request];
-        }
-
-        @Override
-        public Stamp takeStamp(int request) {
-            used.set(request);
-            return stamps[request];
         }
 
         /** The link's queue may be full. */
@@ -185,7 +194,7 @@ final class LentLocks {
         while (in.remaining() > 0) {
             int slot = in.readVarint(HashSlot.COUNT - 1);
             boolean isLed = in.readBoolean();
-            Shard shard = leadership.shards().of(in.readLong());
+            Shard shard = local.shards().of(in.readLong());
             isSound &= (!isLed || shard != null) && (requests.isEmpty() || requests.getLast().slot() <= slot);
             requests.add(new LockGrant.Request(slot, isLed ? shard : null));
         }
@@ -221,11 +230,8 @@ final class LentLocks {
         }
     }
 
-    private final class Lent implements LockGrant {
+    private final class Lent extends Granted {
         private final List<Request> requests;
-        private final long[] terms;
-        private final Stamp[] stamps;
-        private final BitSet used = new BitSet();
         private final boolean waits;
         private final BiConsumer<Lent, Boolean> told;
 
@@ -236,10 +242,8 @@ final class LentLocks {
         private boolean isTold;
 
         Lent(List<Request> requests, boolean waits, BiConsumer<Lent, Boolean> told) {
+            super(requests.size());
             this.requests = requests;
-            this.terms = new long[requests.size()];
-            this.stamps = new Stamp[requests.size()];
-            Arrays.fill(stamps, Stamp.NONE);
             this.waits = waits;
             this.told = told;
         }
@@ -253,7 +257,7 @@ final class LentLocks {
         }
 
         void goOn() {
-            SlotLocks locks = leadership.locks;
+            SlotLocks locks = local.locks;
             for (; taken < requests.size(); taken++) {
                 int slot = requests.get(taken).slot();
                 if (repeatsSlot(taken) || locks.tryAcquire(slot)) {
@@ -284,27 +288,16 @@ final class LentLocks {
 
         private @Nullable SlotStamp stampOf(int request) {
             Shard shard = requests.get(request).shard();
-            return shard == null ? null : leadership.shards().stamp(shard.id, requests.get(request).slot());
-        }
-
-        @Override
-        public Stamp takeStamp(int request) {
-            used.set(request);
-            return stamps[request];
+            return shard == null ? null : local.shards().stamp(shard.id, requests.get(request).slot());
         }
 
         private void granted(int slot) {
             if (isEnded) {
-                leadership.locks.release(slot);
+                local.locks.release(slot);
             } else {
                 taken++;
                 goOn();
             }
-        }
-
-        @Override
-        public long term(int request) {
-            return terms[request];
         }
 
         @Override
@@ -314,10 +307,10 @@ final class LentLocks {
                 Request request = requests.get(--taken);
                 if (request.shard() != null) {
                     count(taken, outcome);
-                    leadership.doubt(request.shard(), outcome == Outcome.IN_DOUBT ? terms[taken] : 0);
+                    local.doubt(request.shard(), outcome == Outcome.IN_DOUBT ? terms[taken] : 0);
                 }
                 if (!repeatsSlot(taken)) {
-                    leadership.locks.release(request.slot());
+                    local.locks.release(request.slot());
                 }
             }
             if (!isTold) {

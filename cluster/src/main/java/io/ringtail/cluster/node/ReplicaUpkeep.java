@@ -15,6 +15,7 @@ import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.cluster.settle.Settlement;
+import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.sync.EqualStamps;
 import io.ringtail.cluster.sync.SlotSync;
 import io.ringtail.cluster.topology.Keyspace;
@@ -78,17 +79,12 @@ final class ReplicaUpkeep {
         Store store = place.store();
         times = new SettledTimes(options.maxDriftMillis(), options.flaws());
         place.hints().ageOnlyWhile(() -> clock.refusal() == null);
+        ReplicaSender sender = new ReplicaSender(
+                this::firstLoop, place.loop(), clock, options.quorums().writeTimeoutMillis());
         hintDelivery = new HintDelivery(
                 place.hints(),
                 place.loop(),
-                new HintWrites(
-                        selfId,
-                        () -> node.dataLoops().getFirst(),
-                        place.loop(),
-                        node,
-                        clock,
-                        this::keepHere,
-                        options.quorums().writeTimeoutMillis()),
+                new HintWrites(selfId, sender, node, this::keepHere),
                 id -> place.transport().isResponsive(id) && !gossiper.isDown(id),
                 options.flaws(),
                 place.storeListener());
@@ -120,18 +116,17 @@ final class ReplicaUpkeep {
                 store,
                 none,
                 place.loop(),
-                new TransferMessages(
-                        () -> node.dataLoops().getFirst(),
-                        antiEntropy::differing,
-                        place.loop(),
-                        clock,
-                        options.quorums().writeTimeoutMillis()),
+                new TransferMessages(sender, antiEntropy::differing),
                 options.streamBytesPerSecond(),
                 options.flaws(),
                 () -> place.hints().count(),
                 place.storeListener());
         cleanup = new Cleanup(selfId, store, place.hints(), place.loop(), this::discarded, place.storeListener());
         rebalancer = new Rebalancer(selfId, new RebalancedCluster(), calls, place.loop(), transfers);
+    }
+
+    private ShardLoop firstLoop() {
+        return node.dataLoops().getFirst().leaders().at;
     }
 
     private void timesChanged() {
@@ -157,11 +152,11 @@ final class ReplicaUpkeep {
 
     /** Starts what needs leaders. */
     void startSyncing(CatchUp catchUp) {
-        antiEntropy.catchUp(catchUp, leadership::isReelected);
-        DataLoop first = node.dataLoops().getFirst();
-        slotSync = new SlotSync(selfId, first.leaders().at, first.loop(), first.calls(), node, antiEntropy);
+        antiEntropy.catchUp(catchUp, leadership.local::isReelected);
+
+        slotSync = new SlotSync(firstLoop(), antiEntropy);
         slotSync.start();
-        antiEntropy.skip(new EqualStamps(leadership.stamps, first.calls(), first.loop()));
+        antiEntropy.skip(new EqualStamps(firstLoop()));
     }
 
     void stop() {
@@ -219,7 +214,7 @@ final class ReplicaUpkeep {
 
         @Override
         public boolean hasLedHandover() {
-            return leadership.hasLedHandover(id -> !gossiper.isDown(id));
+            return leadership.local.hasLedHandover(id -> !gossiper.isDown(id));
         }
 
         @Override

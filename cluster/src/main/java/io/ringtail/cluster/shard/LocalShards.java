@@ -8,6 +8,7 @@ import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.stamp.Stamps;
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Stripes;
@@ -36,7 +37,7 @@ public final class LocalShards {
     private final Runnable changed;
     private final AtomicLong greatestTerm = new AtomicLong();
     private final Map<Long, Shard> byId = new HashMap<>();
-    private final Map<Long, Terms> terms = new HashMap<>();
+    private final Map<Long, Shard.Terms> terms = new HashMap<>();
     private volatile @Nullable Shards shards;
     private volatile Routes routes = new Routes(0);
     private volatile Set<Long> full = Set.of();
@@ -72,6 +73,11 @@ public final class LocalShards {
     /** Whether commands go through leaders: no member is known to be too old for that. */
     public boolean isActive() {
         return isActive;
+    }
+
+    /** Whether a read or a write of a key at a level goes through its leader. */
+    public boolean isLed(Key key, @Nullable ConsistencyLevel level, boolean writes) {
+        return isActive && shards().isStrict(key, level, writes);
     }
 
     public void setActive(boolean isSo) {
@@ -150,7 +156,7 @@ public final class LocalShards {
     }
 
     public synchronized Shard shard(long id) {
-        Terms ofKeyspace = terms.computeIfAbsent(id >>> Shard.PARTITION_BITS, _ -> new Terms());
+        Shard.Terms ofKeyspace = terms.computeIfAbsent(id >>> Shard.PARTITION_BITS, _ -> new Shard.Terms());
         return byId.computeIfAbsent(id, _ -> new Shard(id, byId.size(), ofKeyspace));
     }
 

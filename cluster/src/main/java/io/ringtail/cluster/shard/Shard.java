@@ -1,5 +1,8 @@
 package io.ringtail.cluster.shard;
 
+import io.ringtail.engine.record.HashSlot;
+import java.util.concurrent.atomic.AtomicLongArray;
+
 /**
  * What has one leader: a partition, for all keyspaces that replicate it in the same way. It holds the terms that this
  * node knows, and outlives changes of the ring. Safe for concurrent use, as the fields say.
@@ -99,5 +102,16 @@ public final class Shard {
     /** Whether this node knows that a term has a successor. */
     public boolean isOver(long term) {
         return promised() > term;
+    }
+
+    /**
+     * The terms that every write looks at, for the shards of one keyspace, by partition. They stand side by side because an
+     * object for each shard costs a cache miss for each write. Safe for concurrent use.
+     */
+    static final class Terms {
+        /** Entries of lower terms are refused. Written under the store's write lock. */
+        final AtomicLongArray promised = new AtomicLongArray(HashSlot.COUNT);
+        /** The term in which this node grants locks; 0 when it grants none. */
+        final AtomicLongArray serving = new AtomicLongArray(HashSlot.COUNT);
     }
 }

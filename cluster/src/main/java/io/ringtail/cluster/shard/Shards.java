@@ -38,7 +38,7 @@ public final class Shards {
     /** The shards of keyspaces that replicate alike, by partition. A plain write touches no object of its shard. */
     public static final class Table {
         public final long firstId;
-        final Terms terms;
+        final Shard.Terms terms;
         public final Seat[] seats;
         public final Council[] councils;
 

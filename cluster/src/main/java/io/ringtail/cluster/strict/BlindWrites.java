@@ -1,11 +1,12 @@
 package io.ringtail.cluster.strict;
 
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.fetch.SlotOwners;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.submit.Submission;
 import io.ringtail.cluster.view.ChangeSink;
 import io.ringtail.cluster.view.Changes;
@@ -24,14 +25,14 @@ import java.util.function.Predicate;
 public final class BlindWrites implements ChangeSink {
     private final RunContext context;
     private final Peers peers;
-    private final Leadership leadership;
+    private final LocalShards local;
     private final SlotOwners owners;
     private final Predicate<Key> isLed;
 
     public BlindWrites(RunContext context, Peers peers, SlotOwners owners) {
         this.context = context;
         this.peers = peers;
-        this.leadership = peers.leaders().node;
+        this.local = peers.local();
         this.owners = owners;
         this.isLed = key -> peers.isLed(key, context.client().writeLevel());
     }
@@ -39,10 +40,10 @@ public final class BlindWrites implements ChangeSink {
     /** Whether the changes of a job that is not led have to go through leaders all the same. */
     public boolean needLeader(Changes changes) {
         return changes.count() > 0
-                && leadership.isActive()
+                && local.isActive()
                 && (changes.hasKey(isLed)
-                        || (changes.clears() && !leadership.shards().allStrict().isEmpty()))
-                && (context.client().isPlaced() || !leadership.has(Flaw.BLIND_WRITE_UNLED));
+                        || (changes.clears() && !local.shards().allStrict().isEmpty()))
+                && (context.client().isPlaced() || !local.has(Flaw.BLIND_WRITE_UNLED));
     }
 
     /** Submits the staged change, or restarts the job. */
@@ -55,7 +56,7 @@ public final class BlindWrites implements ChangeSink {
         }
         Key sole = changes.ofSoleRegister();
         if (sole == null || client.intent.writesHere() || changes.encodedBytes() > Submission.RECORD_BYTES_MAX) {
-            client.findings().noteBlind();
+            client.findings().note(Finding.BLIND);
             throw Reroute.FETCH.restart();
         }
         if (followsEarlier(client, sole)) {
@@ -73,7 +74,7 @@ public final class BlindWrites implements ChangeSink {
                 && peers.isLed(key, client.writeLevel())
                 && register.valueSize() <= Changes.COPIED_BYTES_MAX
                 && !followsEarlier(client, key)
-                && !leadership.has(Flaw.BLIND_WRITE_UNLED);
+                && !local.has(Flaw.BLIND_WRITE_UNLED);
     }
 
     /** Whether a write has to wait behind others, which may have to be submitted again. */

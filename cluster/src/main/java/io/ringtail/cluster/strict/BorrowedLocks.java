@@ -2,15 +2,16 @@ package io.ringtail.cluster.strict;
 
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetcher;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrants;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.PendingOperations;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.fetch.SlotOwners;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.view.KeyGuard;
@@ -42,14 +43,14 @@ public final class BorrowedLocks implements KeyGuard {
     private final Fetcher fetcher;
     private final SlotOwners owners;
     private final Peers peers;
-    private final Leadership leadership;
+    private final LocalShards local;
 
     public BorrowedLocks(RunContext context, Peers peers, Fetcher fetcher, SlotOwners owners) {
         this.fetcher = fetcher;
         this.owners = owners;
         this.context = context;
         this.peers = peers;
-        this.leadership = peers.leaders().node;
+        this.local = peers.local();
     }
 
     /** {@link Fetcher#fetch} under the locks of all keys. There is always something to wait for. */
@@ -58,7 +59,7 @@ public final class BorrowedLocks implements KeyGuard {
     }
 
     private LockGrant.Request request(boolean isLed, Key key) {
-        return new LockGrant.Request(key.slot(), isLed ? leadership.shards().of(key) : null);
+        return new LockGrant.Request(key.slot(), isLed ? local.shards().of(key) : null);
     }
 
     /** Whether the command has the lock of a key. If not, the lock is noted as missing. */
@@ -118,7 +119,8 @@ public final class BorrowedLocks implements KeyGuard {
             client.locks.refused();
             held.await();
             peers.loop().execute(() -> told(client, held, then));
-        } else if (isFirst && (client.findings().awaitsLocks() || client.clears() || byLender.size() == 1)) {
+        } else if (isFirst
+                && (client.findings().has(Finding.AWAITS_LOCKS) || client.clears() || byLender.size() == 1)) {
             waitInTurn(client, held, byLender.entrySet().iterator(), then);
         } else {
             byLender.forEach((lender, requests) -> borrow(client, held, lender, requests, false, then));
@@ -135,7 +137,7 @@ public final class BorrowedLocks implements KeyGuard {
             }
         }
         if (allSlots) {
-            Shards shards = leadership.shards();
+            Shards shards = local.shards();
             for (Shard shard : shards.allStrict()) {
                 List<LockGrant.Request> requests = requestsTo(byLender, owners.leader(client, shard));
                 for (int i = 0; i < shards.slotsEach(); i++) {
@@ -144,7 +146,7 @@ public final class BorrowedLocks implements KeyGuard {
             }
             // The answers bring the clocks of members that lead nothing, and may have written past the leaders.
             context.ring().topology().members().stream()
-                    .filter(member -> peers.leaders().reaches(member.id()))
+                    .filter(member -> peers.leaders().at.reaches(member.id()))
                     .forEach(member -> requestsTo(byLender, member.id()));
         }
         byLender.values().forEach(requests -> requests.sort(Comparator.comparingInt(LockGrant.Request::slot)));

@@ -3,18 +3,19 @@ package io.ringtail.cluster.strict;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.HeldLocks;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrants;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leaders;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replication.Chunks;
 import io.ringtail.cluster.replication.Draft;
 import io.ringtail.cluster.replication.EntryListener;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
@@ -60,7 +61,7 @@ public final class EntryCommit implements ChangeSink {
     private final RunContext context;
     private final Peers peers;
     private final Leaders leaders;
-    private final Leadership leadership;
+    private final LocalShards local;
     private final Quorums quorums;
 
     private @Nullable Draft draft;
@@ -81,7 +82,7 @@ public final class EntryCommit implements ChangeSink {
         this.context = context;
         this.peers = peers;
         this.leaders = peers.leaders();
-        this.leadership = leaders.node;
+        this.local = leaders.at.node;
         this.quorums = peers.quorums();
     }
 
@@ -93,12 +94,12 @@ public final class EntryCommit implements ChangeSink {
      */
     public void lead(List<Key> keys, boolean clears, boolean writes) {
         ClientState client = context.client();
-        Shards shards = leadership.shards();
+        Shards shards = local.shards();
         ConsistencyLevel readLevel = null;
         for (int i = 0; i < keys.size(); i++) {
             Key key = keys.get(i);
             boolean isOfKey = shards.isStrict(key, writes ? client.writeLevel() : client.readLevel(), writes);
-            if (client.findings().isBlind() && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
+            if (client.findings().has(Finding.BLIND) && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
                 // Its versions have to be above those of writes that went past the leader.
                 readLevel = shards.level(key, client.writeLevel(), true);
                 client.fetched.want(ValuePart.NONE);
@@ -147,7 +148,7 @@ public final class EntryCommit implements ChangeSink {
         EntryEnding ending = new EntryEnding(leaders, client);
         if (ending.isOver()) {
             if (ending.borrowed != null) {
-                leaders.askForPromisedTerms(ending.borrowed.shardsOfEndedTerms());
+                leaders.at.askForPromisedTerms(ending.borrowed.shardsOfEndedTerms());
             }
             throw Pause.LATER.restart();
         }
@@ -200,8 +201,7 @@ public final class EntryCommit implements ChangeSink {
         HeldLocks.Led last = context.client().locks.led();
         laterSlots =
                 Stream.concat(ending.passed.stream(), Stream.of(last)).toList().iterator();
-        Draft entries =
-                leaders.proposer.draft(leadership.shards(), context.client().writeLevel());
+        Draft entries = leaders.proposer.draft(local.shards(), context.client().writeLevel());
         draftedSlot = laterSlots.next();
         entries.fence(draftedSlot.shard(), draftedSlot.term());
         return entries;
@@ -225,7 +225,7 @@ public final class EntryCommit implements ChangeSink {
             ending.chunks = all;
             all.upload(
                     () -> ending.propose(
-                            all.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
+                            all.nameIn(ending.fence(leaders.proposer.lastingDraft(local.shards(), level)))),
                     failure -> ending.ended(EntryListener.Fate.VOID, failure));
             isUploading = true;
             overlay.noteCommitted();
@@ -266,7 +266,7 @@ public final class EntryCommit implements ChangeSink {
         }
         if (!client.fetched.expired.isEmpty() && context.clock.refusal() == null) {
             deleteExpired(client);
-        } else if (!leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
+        } else if (!local.has(Flaw.UNCHANGED_UNCONFIRMED)) {
             EntryEnding ending = new EntryEnding(leaders, client);
             ending.propose(ending.draft(null));
             ending.takeLocks(client.locks);
@@ -302,7 +302,7 @@ public final class EntryCommit implements ChangeSink {
             return entry;
         }
         HeldLocks locks = context.client().locks;
-        Shard shard = leadership.shards().of(key);
+        Shard shard = local.shards().of(key);
         LockGrants borrowed = locks.borrowed();
         if (draftedSlot != null) {
             entry.stamp(new StampSource.Own(slot, draftedSlot.term(), draftedSlot.currentBase()));

@@ -5,13 +5,13 @@ import io.ringtail.cluster.fetch.HeldLocks;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrants;
 import io.ringtail.cluster.leader.Leaders;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replication.Chunks;
 import io.ringtail.cluster.replication.Draft;
 import io.ringtail.cluster.replication.EntryListener;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import java.util.List;
@@ -25,7 +25,7 @@ final class EntryEnding implements EntryListener {
     Chunks chunks;
 
     private final Leaders leaders;
-    private final Leadership leadership;
+    private final LocalShards local;
 
     private boolean hasWritten;
     private boolean goesToNextLeader;
@@ -40,7 +40,7 @@ final class EntryEnding implements EntryListener {
 
     EntryEnding(Leaders leaders, ClientState client) {
         this.leaders = leaders;
-        leadership = leaders.node;
+        local = leaders.at.node;
         group = client.writes();
         replyIndex = client.reply.index();
         commandCount = client.intent.groupSize();
@@ -66,7 +66,7 @@ final class EntryEnding implements EntryListener {
     }
 
     Draft draft(@Nullable ConsistencyLevel level) {
-        return fence(leaders.proposer.draft(leadership.shards(), level));
+        return fence(leaders.proposer.draft(local.shards(), level));
     }
 
     Draft fence(Draft entry) {
@@ -141,10 +141,10 @@ final class EntryEnding implements EntryListener {
         Fate ofChanges = hasWritten && fate.isDone() ? Fate.STORED : fate;
         for (int i = 0; i < passed.size(); i++) {
             HeldLocks.Led lock = passed.get(i);
-            leadership.release(lock.shard().id, lock.term(), lock.slot(), ofChanges);
+            ofChanges.release(local, lock.shard().id, lock.term(), lock.slot());
         }
         if (shard != null) {
-            leadership.release(shard.id, term, slot, ofChanges);
+            ofChanges.release(local, shard.id, term, slot);
         }
         if (borrowed != null) {
             borrowed.end(

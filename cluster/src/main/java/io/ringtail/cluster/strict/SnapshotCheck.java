@@ -6,6 +6,8 @@ import io.ringtail.cluster.fetch.FetchedRecord;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.replication.EntryLog;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotCheck {
 
     private final RunContext context;
-    private final Leadership leadership;
+    private final LocalShards local;
+    private final EntryLog log;
     private boolean isWatching;
     private long changesBefore;
     private int shownCount;
@@ -39,13 +42,13 @@ public final class SnapshotCheck {
 
     public SnapshotCheck(RunContext context, Leadership leadership) {
         this.context = context;
-        this.leadership = leadership;
+        this.local = leadership.local;
+        this.log = leadership.log;
     }
 
     public void begin(boolean watches) {
-        isWatching =
-                watches && leadership.isActive() && !context.client().intent.writes();
-        changesBefore = leadership.changeCount();
+        isWatching = watches && local.isActive() && !context.client().intent.writes();
+        changesBefore = log.changeCount();
         shownCount = 0;
         firstFetched = null;
         hasSeveral = false;
@@ -54,7 +57,7 @@ public final class SnapshotCheck {
     }
 
     private boolean isWatched(Key key) {
-        return isWatching && leadership.shards().isStrict(key, context.client().readLevel(), false);
+        return isWatching && local.shards().isStrict(key, context.client().readLevel(), false);
     }
 
     /** The command has read a record: from this node's store if the entry is null. */
@@ -89,8 +92,8 @@ public final class SnapshotCheck {
                 && wasLive
                 && !key.hasSubkey()
                 && !context.keepsSiblings.test(key)
-                && leadership.mayBeWritten(key)
-                && !leadership.has(Flaw.END_NOT_WRITTEN);
+                && local.mayBeWritten(key)
+                && !local.has(Flaw.END_NOT_WRITTEN);
     }
 
     /** The handler has ended. Restarts the command unless its reply may stand. */
@@ -103,10 +106,9 @@ public final class SnapshotCheck {
             client.findings().lockReads();
             throw Reroute.LOCK.restart();
         }
-        boolean isTorn = shownCount > 1 && !context.section.isHeld() && leadership.hasChangedSince(changesBefore);
+        boolean isTorn = shownCount > 1 && !context.section.isHeld() && log.hasChangedSince(changesBefore);
         boolean isMixed = shownCount > 0 && firstFetched != null;
-        if ((isTorn || isMixed || (hasSeveral && !client.fetched.isVerified()))
-                && !leadership.has(Flaw.MOMENT_UNCHECKED)) {
+        if ((isTorn || isMixed || (hasSeveral && !client.fetched.isVerified())) && !local.has(Flaw.MOMENT_UNCHECKED)) {
             throw client.fetched.miss(new Fetched.Missing.Verification());
         }
     }

@@ -224,4 +224,9 @@ public final class SubmittedWrites {
             endOne();
         }
     }
+
+    /** Counts the acceptances of what is written for a client of another node. */
+    public interface OtherClients {
+        Acceptances of(long memberId, long clientName);
+    }
 }

@@ -1,13 +1,11 @@
 package io.ringtail.cluster.sync;
 
 import io.ringtail.cluster.antientropy.EqualSlots;
+import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.cluster.stamp.StampQuery;
 import io.ringtail.cluster.stamp.StampReport;
-import io.ringtail.cluster.stamp.Stamps;
-import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.Transport;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -26,24 +24,20 @@ public final class EqualStamps implements EqualSlots {
 
     private static final int LAGS_MAX = 30;
 
-    private final Stamps stamps;
-    private final Calls calls;
-    private final Loop loop;
+    private final ShardLoop at;
 
-    public EqualStamps(Stamps stamps, Calls calls, Loop loop) {
-        this.stamps = stamps;
-        this.calls = calls;
-        this.loop = loop;
+    public EqualStamps(ShardLoop at) {
+        this.at = at;
     }
 
     @Override
     public void find(long memberId, BitSet slots, Consumer<BitSet> told) {
-        StampLayout layout = stamps.layout();
+        StampLayout layout = at.node.stamps.layout();
         List<SlotStamp> asked = new ArrayList<>();
         slots.stream().forEach(slot -> layout.forEachOf(slot, asked::add));
         asked.removeIf(stamp -> !layout.isReplicated(stamp));
         boolean isAsked = layout.coversAll()
-                && StampQuery.ask(calls, memberId, layout, asked, answer -> {
+                && StampQuery.ask(at.calls, memberId, layout, asked, answer -> {
                     if (answer == null) {
                         told.accept(new BitSet());
                     } else {
@@ -66,7 +60,7 @@ public final class EqualStamps implements EqualSlots {
             return asked.get(i).knows(other.base()) && asked.get(i).report().through() < other.highest();
         });
         if (lags && lagsLeft > 0) {
-            loop.schedule(() -> awaitLag(asked, reports, lagsLeft - 1, then), LAG_MILLIS);
+            at.loop.schedule(() -> awaitLag(asked, reports, lagsLeft - 1, then), LAG_MILLIS);
         } else {
             then.run();
         }

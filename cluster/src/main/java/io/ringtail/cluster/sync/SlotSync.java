@@ -2,15 +2,14 @@ package io.ringtail.cluster.sync;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.shard.Claim;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.StampLayout;
-import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.Loop;
+import io.ringtail.cluster.stamp.StampQuery;
+import io.ringtail.cluster.stamp.StampReport;
 import io.ringtail.engine.record.HashSlot;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,12 +38,7 @@ public final class SlotSync {
     private static final int LOOKS_BETWEEN_POLLS = 10;
 
     private static final int COMPARED_SLOTS_MAX = 1024;
-
-    private final long selfId;
     private final ShardLoop at;
-    private final Loop loop;
-    private final Calls calls;
-    private final RingView ringView;
     private final AntiEntropy antiEntropy;
 
     // Sets of slots.
@@ -62,17 +57,13 @@ public final class SlotSync {
 
     private volatile boolean isStopped;
 
-    public SlotSync(long selfId, ShardLoop at, Loop loop, Calls calls, RingView ringView, AntiEntropy antiEntropy) {
-        this.selfId = selfId;
+    public SlotSync(ShardLoop at, AntiEntropy antiEntropy) {
         this.at = at;
-        this.loop = loop;
-        this.calls = calls;
-        this.ringView = ringView;
         this.antiEntropy = antiEntropy;
     }
 
     public void start() {
-        loop.execute(this::look);
+        at.loop.execute(this::look);
     }
 
     public void stop() {
@@ -83,7 +74,7 @@ public final class SlotSync {
         if (isStopped) {
             return;
         }
-        loop.schedule(this::look, LOOK_MILLIS);
+        at.loop.schedule(this::look, LOOK_MILLIS);
         Shards shards = at.node.shards();
         if (shards.stamps.size() == 0 || !at.node.isActive()) {
             return;
@@ -147,7 +138,7 @@ public final class SlotSync {
     }
 
     private boolean hasAmnesia(Shard shard) {
-        return ringView.amnesia().covers(shard.partition()) && !at.node.has(Flaw.AMNESIA_IGNORED);
+        return at.node.ringView.amnesia().covers(shard.partition()) && !at.node.has(Flaw.AMNESIA_IGNORED);
     }
 
     private void compareNext() {
@@ -165,8 +156,7 @@ public final class SlotSync {
         byLeader.forEach((leaderId, stamps) -> {
             nextPosition = (stamps.getLast().position + slotsEach) % size;
             comparingWith.add(leaderId);
-            new Comparison(calls, antiEntropy, shards.stamps, leaderId, stamps, () -> compared(leaderId, stamps))
-                    .begin(at.node.has(Flaw.SYNC_UNCOMPARED));
+            new Comparison(shards.stamps, leaderId, stamps).begin();
         });
     }
 
@@ -178,7 +168,8 @@ public final class SlotSync {
         if (leaderId == 0 || byLeader.getOrDefault(leaderId, List.of()).size() >= COMPARED_SLOTS_MAX) {
             return;
         }
-        List<SlotStamp> stamps = leaderId == selfId ? null : byLeader.computeIfAbsent(leaderId, _ -> new ArrayList<>());
+        List<SlotStamp> stamps =
+                leaderId == at.node.selfId ? null : byLeader.computeIfAbsent(leaderId, _ -> new ArrayList<>());
         for (; position >= 0 && position < end; position = toCompare.nextSetBit(position + 1)) {
             if (stamps == null) {
                 toLookAt.set(position % HashSlot.COUNT);
@@ -201,12 +192,91 @@ public final class SlotSync {
                 : 0;
     }
 
-    /** Slots that are still out of sync wait for the next look. */
-    private void compared(long leaderId, List<SlotStamp> stamps) {
-        stamps.forEach(stamp -> toLookAt.set(stamp.slot()));
-        loop.execute(() -> {
-            comparingWith.remove(leaderId);
-            compareNext();
-        });
+    /**
+     * Brings some slots of a follower into sync, while entries go on.
+     *
+     * <ol>
+     *   <li>The follower asks the leader for its stamps. A slot that only waits for proposals needs no more.
+     *   <li>Anti-entropy makes the other slots equal, in both directions.
+     *   <li>The follower asks again. If the leader still has the same base, the two had no record that the other lacked.
+     * </ol>
+     */
+    private final class Comparison {
+        private final StampLayout layout;
+        private final long leaderId;
+        private final List<SlotStamp> wanted;
+        private final List<SlotStamp> compared = new ArrayList<>();
+
+        Comparison(StampLayout layout, long leaderId, List<SlotStamp> wanted) {
+            this.layout = layout;
+            this.leaderId = leaderId;
+            this.wanted = wanted;
+        }
+
+        void begin() {
+            ask(wanted, before -> {
+                BitSet slots = choose(before.reports());
+                if (slots.isEmpty()) {
+                    end();
+                } else if (at.node.has(Flaw.SYNC_UNCOMPARED)) {
+                    finish(before.actor());
+                } else {
+                    antiEntropy.repairSlots(leaderId, layout.ring, slots, isWhole -> {
+                        if (isWhole) {
+                            finish(before.actor());
+                        } else {
+                            end();
+                        }
+                    });
+                }
+            });
+        }
+
+        private BitSet choose(List<StampReport> reports) {
+            BitSet slots = new BitSet();
+            for (int i = 0; i < wanted.size(); i++) {
+                SlotStamp stamp = wanted.get(i);
+                StampReport leaders = reports.get(i);
+                stamp.endDoubt();
+                if (!leaders.isNameless() && (stamp.isStuck() || !stamp.heard(leaders))) {
+                    stamp.beginComparison(this, leaders);
+                    compared.add(stamp);
+                    slots.set(stamp.slot());
+                }
+            }
+            return slots;
+        }
+
+        /** A leader that has started again may have shown less than its stamp says. */
+        private void finish(long actor) {
+            ask(compared, after -> {
+                for (int i = 0; i < compared.size() && after.actor() == actor; i++) {
+                    compared.get(i).endComparison(this, after.reports().get(i));
+                }
+                end();
+            });
+        }
+
+        private void ask(List<SlotStamp> stamps, Consumer<StampQuery.Answer> then) {
+            Consumer<StampQuery.@Nullable Answer> told = answer -> {
+                if (answer == null) {
+                    end();
+                } else {
+                    then.accept(answer);
+                }
+            };
+            if (!StampQuery.ask(at.calls, leaderId, layout, stamps, told)) {
+                end();
+            }
+        }
+
+        /** Slots that are still out of sync wait for the next look. */
+        private void end() {
+            wanted.forEach(stamp -> toLookAt.set(stamp.slot()));
+            at.loop.execute(() -> {
+                comparingWith.remove(leaderId);
+                compareNext();
+            });
+        }
     }
 }

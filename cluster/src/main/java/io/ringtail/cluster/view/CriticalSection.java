@@ -3,8 +3,10 @@ package io.ringtail.cluster.view;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.StoppedClocks;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.resident.Patience;
 import java.io.UncheckedIOException;
@@ -87,10 +89,35 @@ public final class CriticalSection implements Patience {
         if (clocks.isAnyStopped() && read.hasEnds()) {
             long now = nowMillis();
             long token = key.token();
-            if (!clocks.letExpire(token, earlier -> ExpirySince.isIn(read, earlier, now)) && !isPinned) {
+            if (!clocks.letExpire(token, earlier -> hasExpiredSince(read, earlier, now)) && !isPinned) {
                 throw Restart.at(new Obstacle.Work(listener -> clocks.whenResumed(token, now, listener)));
             }
         }
+    }
+
+    /**
+     * Whether a reader sees less of a record now than it would have seen earlier. The record shows what it holds at
+     * {@code nowMillis} afterwards.
+     */
+    private static boolean hasExpiredSince(Record record, long earlierMillis, long nowMillis) {
+        boolean hasExpired = earlierMillis < nowMillis
+                && record.isLive(earlierMillis)
+                && (isDue(record.expireAtMillis(), nowMillis) || hasLostField(record, earlierMillis, nowMillis));
+        boolean ignored = record.isLive(nowMillis);
+        return hasExpired;
+    }
+
+    private static boolean isDue(long endMillis, long nowMillis) {
+        return endMillis != 0 && endMillis <= nowMillis;
+    }
+
+    /** The header of a large hash knows only when its first field expires. From then on any field may have. */
+    private static boolean hasLostField(Record header, long earlierMillis, long nowMillis) {
+        if (header.collectionType() != CollectionType.HASH) {
+            return false;
+        }
+        ShownElements fields = new ShownElements().of(header, earlierMillis);
+        return isDue(fields.outsideEndMillis(), nowMillis) || fields.nextEndMillis() <= nowMillis;
     }
 
     /** Stops the clock at a time; 0 lets it go. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.PeerRequests.Answer;
 import io.ringtail.cluster.fetch.SyncedCopies;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.MemberSet;
@@ -413,18 +414,18 @@ class ClusterExecutionTest {
         carryOutAt2();
         assertThat(await(client, 2, -1)).as("what the answer promises").isEqualTo("1");
         assertThat(await(client, 2, 0)).isEqualTo("waits");
-        world.node(1).asked.remove("2 copies").told(false, 2, false, members(2, 3));
+        world.node(1).asked.remove("2 copies").accept(new Answer(false, 2, false, members(2, 3)));
         world.pass(1);
         assertThat(resumed).hasSize(1);
         assertThat(await(client, 2, 0)).isEqualTo("waits");
         world.pass(150);
-        world.node(1).asked.remove("2 copies").told(false, 3, true, members(1, 2, 3));
+        world.node(1).asked.remove("2 copies").accept(new Answer(false, 3, true, members(1, 2, 3)));
         world.pass(1);
         assertThat(resumed).hasSize(2);
         assertThat(await(client, 2, 0)).isEqualTo("2");
         carryOutAt2();
         assertThat(await(client, 1, 0)).as("asked anew").isEqualTo("waits");
-        world.node(1).asked.remove("2 copies").failed();
+        world.node(1).asked.remove("2 copies").accept(null);
         world.pass(1);
         assertThat(await(client, 1, 0)).as("what the answer promises").isEqualTo("1");
     }
@@ -442,7 +443,7 @@ class ClusterExecutionTest {
     }
 
     private void syncs(int member, boolean synced) {
-        world.node(1).asked.remove(member + " sync").told(synced, 0, false, members());
+        world.node(1).asked.remove(member + " sync").accept(new Answer(synced, 0, false, members()));
     }
 
     @Test

@@ -56,7 +56,7 @@ class LocalMembersTest {
         coordinator = new LocalCoordinator(store, () -> 1_700_000_000_000L);
         worker = Execution.alone(coordinator, true);
         loop = Execution.alone(coordinator, false);
-        coordinator.knownMembers().whileScanning(() -> {
+        coordinator.collections.knownMembers().whileScanning(() -> {
             if (store.writeLock().isHeldByCurrentThread()) {
                 stepsWithin++;
             } else {
@@ -135,9 +135,9 @@ class LocalMembersTest {
     void whatChangesDuringTheWalkIsInWhatItFinds() {
         pass(10);
         letGo(CANDIDATES);
-        Runnable look = coordinator.knownMembers().whileScanning();
+        Runnable look = coordinator.collections.knownMembers().whileScanning();
         int[] steps = {0};
-        coordinator.knownMembers().whileScanning(() -> {
+        coordinator.collections.knownMembers().whileScanning(() -> {
             look.run();
             int step = steps[0]++;
             // A queue in use: some come, and go again, all over the set.
@@ -145,7 +145,7 @@ class LocalMembersTest {
             change(loop, false, step % 2 == 0 ? List.of("new" + step) : List.of("stays" + step));
         });
         worker.ahead().finish();
-        coordinator.knownMembers().whileScanning(look);
+        coordinator.collections.knownMembers().whileScanning(look);
         assertThat(steps[0]).isGreaterThan(20);
         TreeSet<String> expected = new TreeSet<>(names("stays", 10));
         for (int step = 0; step < steps[0]; step++) {
@@ -162,9 +162,9 @@ class LocalMembersTest {
     void aSetBegunAnewDuringTheWalkHasOnlyWhatCameSince() {
         pass(10);
         letGo(CANDIDATES);
-        Runnable look = coordinator.knownMembers().whileScanning();
-        coordinator.knownMembers().whileScanning(() -> {
-            coordinator.knownMembers().whileScanning(look);
+        Runnable look = coordinator.collections.knownMembers().whileScanning();
+        coordinator.collections.knownMembers().whileScanning(() -> {
+            coordinator.collections.knownMembers().whileScanning(look);
             loop.enter(Stripes.ALL);
             loop.view().delete(queue, null);
             loop.commit();
@@ -274,10 +274,10 @@ class LocalMembersTest {
             // Deleted and made again by others, each time when it has just been walked; what was known is not right any
             // more.
             change(loop, true, List.of("another"));
-            coordinator.knownMembers().forgetAll();
+            coordinator.collections.knownMembers().forgetAll();
         }
         assertThat(gatherWithin(worker, CANDIDATES)).hasSize(11);
-        coordinator.knownMembers().forgetAll();
+        coordinator.collections.knownMembers().forgetAll();
         letGo(CANDIDATES);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.engine.Store;
@@ -75,14 +76,14 @@ final class StoppedClockTest {
 
     /** Runs a part of the suspended command. */
     private void step(Runnable part) {
-        slowClient.findings().goToBackground();
+        slowClient.findings().note(Finding.IN_BACKGROUND);
         slow.begin(slowClient);
         slow.enter(Stripes.ALL);
         try {
             slow.guardKeys();
             slow.admit(false);
             part.run();
-            slow.keep(Savepoint.COMMAND);
+            slow.overlay.keep(Savepoint.COMMAND);
         } finally {
             slow.exit();
             slow.endTurn();

@@ -3,6 +3,7 @@ package io.ringtail.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.fetch.PeerRequests;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -29,7 +30,7 @@ class CopiesMessageTest {
 
     private static byte[] question() {
         MessageWriter message = Calls.beginReply(new MessageWriter(), MessageType.COPIES, 7);
-        return new CopiesMessage.Question(0x42, true).write(message).toByteArray();
+        return new PeerRequests.Question(0x42, true).write(message).toByteArray();
     }
 
     private static byte[] answer() {
@@ -37,7 +38,7 @@ class CopiesMessageTest {
         acceptors.add(2);
         acceptors.add(3);
         MessageWriter message = Calls.beginReply(new MessageWriter(), MessageType.COPIES_REPLY, 7);
-        return new CopiesMessage.Answer(true, 2, false, acceptors).write(message).toByteArray();
+        return new PeerRequests.Answer(true, 2, false, acceptors).write(message).toByteArray();
     }
 
     private static MessageReader body(byte[] message) {
@@ -60,8 +61,8 @@ class CopiesMessageTest {
 
     @Test
     void bothAreReadAsTheyWereWritten() {
-        assertThat(CopiesMessage.Question.read(body(question()))).isEqualTo(new CopiesMessage.Question(0x42, true));
-        CopiesMessage.Answer answer = CopiesMessage.Answer.read(body(answer()));
+        assertThat(PeerRequests.Question.read(body(question()))).isEqualTo(new PeerRequests.Question(0x42, true));
+        PeerRequests.Answer answer = PeerRequests.Answer.read(body(answer()));
         assertThat(answer.synced()).isTrue();
         assertThat(answer.copies()).isEqualTo(2);
         assertThat(answer.settled()).isFalse();
@@ -71,16 +72,16 @@ class CopiesMessageTest {
 
     @Test
     void whatIsCutOrTooLongOrNoSuchMessageIsMalformed() {
-        assertOnlyTheWholeIsRead(question(), CopiesMessage.Question::read);
-        assertOnlyTheWholeIsRead(answer(), CopiesMessage.Answer::read);
-        assertMalformed(with(question(), HEADER + 8, 2), CopiesMessage.Question::read);
-        assertMalformed(with(answer(), HEADER, 2), CopiesMessage.Answer::read);
-        assertMalformed(with(answer(), HEADER + 2, 0xFF), CopiesMessage.Answer::read);
-        assertMalformed(with(answer(), HEADER + 3, 3), CopiesMessage.Answer::read);
+        assertOnlyTheWholeIsRead(question(), PeerRequests.Question::read);
+        assertOnlyTheWholeIsRead(answer(), PeerRequests.Answer::read);
+        assertMalformed(with(question(), HEADER + 8, 2), PeerRequests.Question::read);
+        assertMalformed(with(answer(), HEADER, 2), PeerRequests.Answer::read);
+        assertMalformed(with(answer(), HEADER + 2, 0xFF), PeerRequests.Answer::read);
+        assertMalformed(with(answer(), HEADER + 3, 3), PeerRequests.Answer::read);
         byte[] countless = Arrays.copyOf(answer(), HEADER + 3 + 5);
         Arrays.fill(countless, HEADER + 3, countless.length, (byte) 0xFF);
-        assertMalformed(countless, CopiesMessage.Answer::read);
-        assertMalformed(with(countless, countless.length - 1, 0x07), CopiesMessage.Answer::read);
+        assertMalformed(countless, PeerRequests.Answer::read);
+        assertMalformed(with(countless, countless.length - 1, 0x07), PeerRequests.Answer::read);
     }
 
     private static byte[] with(byte[] message, int at, int value) {

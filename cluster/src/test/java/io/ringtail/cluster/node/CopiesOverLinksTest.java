@@ -46,7 +46,7 @@ class CopiesOverLinksTest {
     }
 
     private static byte[] question() {
-        return new CopiesMessage.Question(7, false)
+        return new PeerRequests.Question(7, false)
                 .write(Calls.beginReply(new MessageWriter(), MessageType.COPIES, 42))
                 .toByteArray();
     }
@@ -54,7 +54,7 @@ class CopiesOverLinksTest {
     private byte[] answer(int question) {
         MemberSet acceptors = new MemberSet();
         acceptors.add(3);
-        byte[] message = new CopiesMessage.Answer(true, 2, false, acceptors)
+        byte[] message = new PeerRequests.Answer(true, 2, false, acceptors)
                 .write(Calls.beginReply(new MessageWriter(), MessageType.COPIES_REPLY, 0))
                 .toByteArray();
         // With the id of what was asked.
@@ -97,23 +97,14 @@ class CopiesOverLinksTest {
     }
 
     private static byte[] answerAsARequest() {
-        return new CopiesMessage.Answer(true, 2, false, new MemberSet())
+        return new PeerRequests.Answer(true, 2, false, new MemberSet())
                 .write(Calls.beginReply(new MessageWriter(), MessageType.COPIES_REPLY, 42))
                 .toByteArray();
     }
 
     private void ask(long memberId) {
-        data.ask(memberId, 7, false, new PeerRequests.CopiesListener() {
-            @Override
-            public void told(boolean synced, int copies, boolean settled, MemberSet acceptors) {
-                told.add(memberId + ": " + copies + " copies");
-            }
-
-            @Override
-            public void failed() {
-                told.add(memberId + " failed");
-            }
-        });
+        data.ask(memberId, new PeerRequests.Question(7, false),
+                answer -> told.add(memberId + (answer == null ? " failed" : ": " + answer.copies() + " copies")));
     }
 
     @Test

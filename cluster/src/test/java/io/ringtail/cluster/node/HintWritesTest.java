@@ -53,12 +53,11 @@ class HintWritesTest {
             public void heardOfEpoch(long memberId, long epoch) {}
         };
         writes = new HintWrites(
-                SELF, () -> node.data, node.loop, view, node.node.clock(),
+                SELF, new ReplicaSender(() -> node.data.leaders().at, node.loop, node.node.clock(), 1_000), view,
                 (batch, indexes) -> {
                     indexes.forEach(index -> kept.add(new String(batch.key(index, key("")).userKey(), java.nio.charset.StandardCharsets.UTF_8)));
                     return true;
-                },
-                1_000);
+                });
     }
 
     @AfterEach

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** What of a page is sent, and what is made of the answers. */
 class TransferMessagesTest {
     private final CarryingNode node = new CarryingNode();
-    private final TransferMessages messages = new TransferMessages(() -> node.data, node.node.antiEntropy()::differing, node.loop, node.node.clock(), 1_000);
+    private final ReplicaSender sender = new ReplicaSender(() -> node.data.leaders().at, node.loop, node.node.clock(), 1_000);
+    private final TransferMessages messages = new TransferMessages(sender, node.node.antiEntropy()::differing);
     private final TransferPage page = PageOf.keys(node.store, "a", "b", "c", "d");
     private final List<String> told = new ArrayList<>();
 
@@ -93,7 +94,7 @@ class TransferMessagesTest {
         TokenRanges differing = new TokenRanges.Builder().add(3, 5).build();
         List<TokenRanges> stretches = new ArrayList<>();
         TransferMessages comparing = new TransferMessages(
-                () -> node.data, (memberId, partition, toldOf) -> toldOf.accept(partition == 7 ? differing : null), node.loop, node.node.clock(), 1_000);
+                sender, (memberId, partition, toldOf) -> toldOf.accept(partition == 7 ? differing : null));
         comparing.differing(2, 7, stretches::add);
         assertThat(stretches).isEmpty();
         node.loop.pass(1);

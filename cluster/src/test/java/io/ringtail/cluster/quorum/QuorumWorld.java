@@ -337,7 +337,7 @@ public final class QuorumWorld implements AutoCloseable {
         /**
          * Members asked who has what was written, {@code "2 copies"} or {@code "2 sync"}, to be answered by the test.
          */
-        public final Map<String, PeerRequests.CopiesListener> asked = new TreeMap<>();
+        public final Map<String, Consumer<PeerRequests.@Nullable Answer>> asked = new TreeMap<>();
 
         /**
          * Where hints are kept instead of in {@link #hints}, synced when the test says so; null until
@@ -371,8 +371,8 @@ public final class QuorumWorld implements AutoCloseable {
             calls = new Calls(this, this);
             Leadership leadership =
                     new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
-            locks = leadership.locks;
-            data = new ReplicaData(store, times, leadership.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
+            locks = leadership.local.locks;
+            data = new ReplicaData(store, times, leadership.local.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
@@ -417,8 +417,8 @@ public final class QuorumWorld implements AutoCloseable {
             }
 
             @Override
-            public void ask(long member, long client, boolean sync, CopiesListener listener) {
-                asked.put(member + (sync ? " sync" : " copies"), listener);
+            public void ask(long member, Question question, Consumer<@Nullable Answer> listener) {
+                asked.put(member + (question.sync() ? " sync" : " copies"), listener);
             }
         }
 

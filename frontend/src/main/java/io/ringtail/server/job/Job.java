@@ -321,6 +321,13 @@ public final class Job implements CurrentJob {
         return parts;
     }
 
+    /** If the job is its client's transaction, what the client sends next is not queued. */
+    public void endTransaction() {
+        if (session != null && queued != null) {
+            session.endTransaction();
+        }
+    }
+
     /** From now on the job is the same wherever it runs: it knows no session. */
     public void leavePipeline() {
         require(state instanceof ForOwner, "leave its pipeline");

@@ -101,12 +101,12 @@ class GroupCommitTest {
     void aPipelineOnOneKeyTakesFewEntries(At at) throws IOException {
         String key = "counter" + at;
         int leader = cluster.leaderOf(key);
-        long before = cluster.node(leader).leadership().changeCount();
+        long before = cluster.node(leader).leadership().log.changeCount();
         try (WireClient client = connect(at, key)) {
             assertThat(pipeline(client, key, "INCR #;".repeat(999) + "INCR #")).isEqualTo(oneTo(1000));
         }
         // An entry counts up to four times. On a slow machine a group ends after as few as four commands.
-        assertThat(cluster.node(leader).leadership().changeCount() - before).isBetween(2L, 1200L);
+        assertThat(cluster.node(leader).leadership().log.changeCount() - before).isBetween(2L, 1200L);
     }
 
     @Test
@@ -126,9 +126,13 @@ class GroupCommitTest {
     void waitingForMissingListsTakesNoEntryAndCountsAsOneCall(At at) throws IOException {
         try (WireClient client = connect(at, "missing")) {
             assertThat(client.text("CONFIG", "RESETSTAT")).isEqualTo("OK");
-            long before = cluster.node(cluster.leaderOf("missing")).leadership().changeCount();
+            long before =
+                    cluster.node(cluster.leaderOf("missing")).leadership().log.changeCount();
             assertThat(client.text("BRPOP", "missing", "absent", "0.05")).isEqualTo("(nil)");
-            assertThat(cluster.node(cluster.leaderOf("missing")).leadership().changeCount())
+            assertThat(cluster.node(cluster.leaderOf("missing"))
+                            .leadership()
+                            .log
+                            .changeCount())
                     .isEqualTo(before);
             assertThat(client.text("INFO", "commandstats"))
                     .contains("cmdstat_brpop:calls=1,")

@@ -136,7 +136,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until all nodes see each partition led by the replica that is preferred for it. */
     public void awaitLeaders() {
         await("the preferred leaders", () ->
-                IntStream.range(0, servers.size()).allMatch(i -> node(i).leadership().isAtRest()));
+                IntStream.range(0, servers.size()).allMatch(i -> node(i).leadership().local.isAtRest()));
     }
 
     /** Cuts a node off from all others, and waits until links and gossip on both sides say so. */
@@ -171,7 +171,7 @@ public final class LocalCluster implements AutoCloseable {
         Leadership seen = node(0).leadership();
         Key stored = new Key().set(0, key.getBytes(StandardCharsets.UTF_8));
         AtomicReference<Claim> claim = new AtomicReference<>();
-        await("a leader of " + key, () -> claim.updateAndGet(_ -> seen.routes().of(seen.shards().of(stored))) != null);
+        await("a leader of " + key, () -> claim.updateAndGet(_ -> seen.routes().of(seen.local.shards().of(stored))) != null);
         return IntStream.range(0, servers.size()).filter(i -> node(i).selfId() == claim.get().memberId())
                 .findFirst().orElseThrow();
     }

@@ -127,7 +127,7 @@ class GroupedChangesTest {
         execution = Execution.alone(node, false);
         execution.intercept(
                 MemoryStore.around(Source.class, (_, _, original) -> {
-                    if (readsFail.get() && !execution.hasCommitted() && random.nextInt(12) == 0) {
+                    if (readsFail.get() && !execution.overlay.hasCommitted() && random.nextInt(12) == 0) {
                         throw Pause.LATER.restart();
                     }
                     return original.call();
@@ -180,7 +180,7 @@ class GroupedChangesTest {
         for (int i = 0; i < times; i++) {
             for (String line : lines) {
                 handle(line.replace("#", Integer.toString(i)));
-                execution.keep(Savepoint.JOB);
+                execution.overlay.keep(Savepoint.JOB);
             }
         }
         execution.commit();
@@ -209,11 +209,11 @@ class GroupedChangesTest {
             execution.admit(true);
             handle(line);
             execution.commit();
-            assertThat(execution.hasCommitted()).isTrue();
+            assertThat(execution.overlay.hasCommitted()).isTrue();
             execution.next();
         }
         assertThat(handle("LLEN l")).isEqualTo(":1");
-        assertThat(execution.hasOpenTree()).isTrue();
+        assertThat(execution.overlay.hasDeferred()).isTrue();
         assertThat(written).isEmpty();
         assertThat(execution.exit()).isTrue();
         assertThat(written).containsExactly("l");
@@ -226,9 +226,9 @@ class GroupedChangesTest {
         for (int i = 0; i < 10; i++) {
             handle("SET s " + "v".repeat(1000));
             handle("RPUSH l " + "v".repeat(1000));
-            execution.keep(Savepoint.JOB);
+            execution.overlay.keep(Savepoint.JOB);
         }
-        assertThat(execution.stagedBytes()).isBetween(11_000L, 14_000L);
+        assertThat(execution.overlay.encodedBytes()).isBetween(11_000L, 14_000L);
         execution.exit();
     }
 
@@ -289,9 +289,9 @@ class GroupedChangesTest {
                 command(job);
             }
             if (random.nextInt(4) == 0) {
-                execution.rollBack(Savepoint.JOB);
+                execution.overlay.rollBack(Savepoint.JOB);
             } else {
-                execution.keep(Savepoint.JOB);
+                execution.overlay.keep(Savepoint.JOB);
                 kept.addAll(job);
             }
         }
@@ -308,17 +308,17 @@ class GroupedChangesTest {
         try {
             String reply = handle(line);
             if (random.nextInt(30) == 0) {
-                execution.saveTrees();
+                execution.overlay.saveDeferred();
             }
             if (random.nextInt(5) > 0) {
-                execution.keep(Savepoint.COMMAND);
+                execution.overlay.keep(Savepoint.COMMAND);
                 job.add(new Ran(line, reply));
                 return;
             }
         } catch (CommandException | Restart e) {
             // It is rolled back.
         }
-        execution.rollBack(Savepoint.COMMAND);
+        execution.overlay.rollBack(Savepoint.COMMAND);
     }
 
     private String fill(String template) {

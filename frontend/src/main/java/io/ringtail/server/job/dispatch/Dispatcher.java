@@ -2,6 +2,7 @@ package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
@@ -142,7 +143,7 @@ public final class Dispatcher implements JobExecutor {
     private JobState runAlone(Job job, ReplyWriter reply) {
         announce(job);
         JobState state = mayWait(job) ? runOrWait(job, reply) : driver.runHere(job, job.origin(), reply);
-        if (execution.hasOpenTree() && mayBeAwaited(job)) {
+        if (execution.overlay.hasDeferred() && mayBeAwaited(job)) {
             // As in Redis, waiting clients are served before the next command.
             runner.section.leave();
         }
@@ -333,7 +334,7 @@ public final class Dispatcher implements JobExecutor {
             execution.abandon(job.client());
             return runner.fail(job, job.command(), reply, String.valueOf(e.getMessage()));
         }
-        job.findings().needLocks();
+        job.findings().note(Finding.NEEDS_LOCKS);
         job.client().intent.kind(kinds.of(job));
         return driver.run(job, reply, followers);
     }
@@ -344,7 +345,7 @@ public final class Dispatcher implements JobExecutor {
      */
     public boolean follow(Job job, Job first, ReplyWriter reply, long stagedBytesMax) {
         WriteKind kind = kinds.of(job);
-        job.findings().needLocks();
+        job.findings().note(Finding.NEEDS_LOCKS);
         ClientState client = first.client();
         boolean sharesRoom =
                 !execution.mayLackRoom() || (kind == client.intent.kind() && !job.hasScripts() && !first.hasScripts());

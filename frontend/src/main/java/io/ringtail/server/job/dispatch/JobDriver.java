@@ -4,6 +4,7 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.fetch.PendingOperations;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
@@ -128,7 +129,7 @@ final class JobDriver {
             return true;
         }
         runner.services.messaging().checkAllUpgraded("a script");
-        job.findings().needReplica();
+        job.findings().note(Finding.NEEDS_REPLICA);
         job.findings().mayTakeMillis(runner.services.scripts().timeLimitMillis());
         Session session = job.session();
         return session == null || session.unannouncedScripts().get() == 0;
@@ -139,8 +140,10 @@ final class JobDriver {
         JobFindings findings = job.findings();
         ClientState client = job.client();
         Command command = job.command();
-        boolean writes =
-                command.has(CommandFlag.WRITE) || job.queued() != null || findings.needsLocks() || job.hasScripts();
+        boolean writes = command.has(CommandFlag.WRITE)
+                || job.queued() != null
+                || findings.has(Finding.NEEDS_LOCKS)
+                || job.hasScripts();
         Tracker tracker = job.tracker();
         client.intent.declare(writes, tracker != null && tracker.noLoop);
         if (!describeScripts(job)) {
@@ -153,7 +156,7 @@ final class JobDriver {
             keepWritersOut(job);
         }
         PendingOperations pending = job.client().pending;
-        if (findings.followsEarlierWrites() && !pending.mayPublish()) {
+        if (findings.has(Finding.FOLLOWS_EARLIER_WRITES) && !pending.mayPublish()) {
             return Wait.BEHIND;
         }
         QueuedTransaction queued = job.queued();
@@ -166,11 +169,11 @@ final class JobDriver {
         if (pending.hasBarrier() || (Plan.clears(command) && pending.hasWrites())) {
             return Wait.BEHIND;
         }
-        client.fetched.want(findings.needsReplica() ? ValuePart.ALL : Plan.wanted(command));
+        client.fetched.want(findings.has(Finding.NEEDS_REPLICA) ? ValuePart.ALL : Plan.wanted(command));
         if (queued != null
-                || findings.needsReplica()
-                || findings.needsLocks()
-                || findings.needsParts()
+                || findings.has(Finding.NEEDS_REPLICA)
+                || findings.has(Finding.NEEDS_LOCKS)
+                || findings.has(Finding.NEEDS_PARTS)
                 || Plan.readsThenWrites(command)) {
             return place(job, followers);
         }
@@ -186,7 +189,7 @@ final class JobDriver {
         boolean locks = Router.haveOneSlot(plan.keysOf(job)) || plan.any(key -> places.isLed(key, false));
         client.intent.declare(locks, client.intent.writesHere());
         client.reply.forbidShowing();
-        job.findings().needReplica();
+        job.findings().note(Finding.NEEDS_REPLICA);
         execution.fetcher().release(job.client());
     }
 
@@ -194,7 +197,7 @@ final class JobDriver {
         ClientState client = job.client();
         Fetcher fetcher = execution.fetcher();
         if (client.locks.isLacking()) {
-            boolean isFirst = !job.findings().awaitsLocks();
+            boolean isFirst = !job.findings().has(Finding.AWAITS_LOCKS);
             fetcher.release(client);
             return isFirst ? place(job, followers) : awaitLeader(client);
         }
@@ -231,10 +234,10 @@ final class JobDriver {
     }
 
     private JobState placeAtReplica(Job job, Followers followers) {
-        if (job.findings().needsReplica() && plan.keysOf(job).isEmpty()) {
+        if (job.findings().has(Finding.NEEDS_REPLICA) && plan.keysOf(job).isEmpty()) {
             throw new IllegalStateException(job.command().fullName() + " changes a collection and names no key");
         }
-        job.findings().needReplica();
+        job.findings().note(Finding.NEEDS_REPLICA);
         job.client().fetched.want(ValuePart.ALL);
         return place(job, followers);
     }
@@ -248,7 +251,7 @@ final class JobDriver {
             execution.fetcher().release(client);
         }
         if (job.command().has(CommandFlag.CHANGES_COLLECTION)) {
-            job.findings().needReplica();
+            job.findings().note(Finding.NEEDS_REPLICA);
         }
         Route route = routes.route(job, client, isQueued);
         if (overtakesPending(job)) {
@@ -305,7 +308,7 @@ final class JobDriver {
                     route instanceof Route.AtOwner owner && owner.slot() == slot && (owner.isLed() || !needsLeader);
             JobState state = isThere && !overtakesPending(job) ? leaveFor(job, route) : Wait.BEHIND;
             if (state instanceof ForOwner) {
-                job.findings().needLocks();
+                job.findings().note(Finding.NEEDS_LOCKS);
             }
             return state;
         } catch (QuorumException | CommandException e) {

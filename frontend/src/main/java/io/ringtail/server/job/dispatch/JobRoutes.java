@@ -3,6 +3,7 @@ package io.ringtail.server.job.dispatch;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.JobFindings;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
@@ -79,11 +80,11 @@ final class JobRoutes {
         note(Trait.KEYWISE, command.has(CommandFlag.KEYWISE));
         note(Trait.FIRST_KEY, command.has(CommandFlag.FIRST_KEY));
         note(Trait.LAST_KEY, command.has(CommandFlag.LAST_KEY));
-        note(Trait.NEEDS_LOCKS, findings.needsLocks());
-        note(Trait.NEEDS_REPLICA, findings.needsReplica() || command.has(CommandFlag.CHANGES_COLLECTION));
+        note(Trait.NEEDS_LOCKS, findings.has(Finding.NEEDS_LOCKS));
+        note(Trait.NEEDS_REPLICA, findings.has(Finding.NEEDS_REPLICA) || command.has(CommandFlag.CHANGES_COLLECTION));
         note(Trait.UNDECLARED_KEYS, !findings.undeclaredKeys().isEmpty());
-        note(Trait.NEEDS_PARTS, findings.needsParts());
-        note(Trait.STAYS, findings.isBlind() || findings.walksUnderLocks() || stays(job));
+        note(Trait.NEEDS_PARTS, findings.has(Finding.NEEDS_PARTS));
+        note(Trait.STAYS, findings.has(Finding.BLIND) || findings.walksUnderLocks() || stays(job));
         note(
                 Trait.CONTENDED,
                 plan.size() > 1

@@ -1,6 +1,7 @@
 package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.Obstacle;
 import io.ringtail.cluster.view.Pause;
@@ -137,7 +138,7 @@ final class Runner implements StepRunner {
             if (e.cause() != Rerun.STRIPES) {
                 throw e;
             }
-            job.findings().needAllStripes();
+            job.findings().note(Finding.NEEDS_ALL_STRIPES);
             return false;
         }
     }
@@ -162,7 +163,7 @@ final class Runner implements StepRunner {
                 && !isLocked
                 && command.has(CommandFlag.READS_FIRST)
                 && !execution.mayBlock()
-                && !job.findings().isInBackground()
+                && !job.findings().has(Finding.IN_BACKGROUND)
                 && job.tracker() == null
                 && !isListenedTo();
         if (!isPlain) {
@@ -212,7 +213,7 @@ final class Runner implements StepRunner {
             if (e.cause() != Rerun.BACKGROUND) {
                 throw e;
             }
-            job.findings().goToBackground();
+            job.findings().note(Finding.IN_BACKGROUND);
             return false;
         } finally {
             if (section.endJob()) {
@@ -293,7 +294,7 @@ final class Runner implements StepRunner {
     }
 
     private void stage(Followers followers) {
-        execution.keep(Savepoint.JOB);
+        execution.overlay.keep(Savepoint.JOB);
         call.startClock();
         long startNanos = call.clockNanos();
         followers.stage();
@@ -305,7 +306,7 @@ final class Runner implements StepRunner {
         execution.commit();
         Tracker tracker = job.tracker();
         if (tracker != null) {
-            execution.saveTrees();
+            execution.overlay.saveDeferred();
         }
         publish(outgoing);
         QueuedTransaction queued = job.queued();
@@ -333,13 +334,13 @@ final class Runner implements StepRunner {
                 scripts.beginJob(job);
             }
             stage(job, transaction);
-            isKept = execution.stagedBytes() <= stagedBytesMax;
+            isKept = execution.overlay.encodedBytes() <= stagedBytesMax;
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // Whatever else has happened, the job meets it again as the first of the next group.
             error = CommandErrors.isAsInRedis(e) ? context.errorOf(job.command(), e) : null;
         }
         if (isKept || execution.has(Flaw.FAILED_JOB_KEPT)) {
-            execution.keep(Savepoint.JOB);
+            execution.overlay.keep(Savepoint.JOB);
         }
         if (!isKept) {
             drop(reply, mark, published);
@@ -357,7 +358,7 @@ final class Runner implements StepRunner {
     }
 
     private void drop(ReplyWriter reply, int mark, int published) {
-        execution.rollBack(Savepoint.JOB);
+        execution.overlay.rollBack(Savepoint.JOB);
         List<Message> ignored = call.messages().takeFrom(published);
         reply.rollback(mark);
     }

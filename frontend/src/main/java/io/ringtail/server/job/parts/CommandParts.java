@@ -2,12 +2,12 @@ package io.ringtail.server.job.parts;
 
 import static io.ringtail.server.job.parts.PartMessages.ascii;
 import static io.ringtail.server.job.parts.PartMessages.part;
-import static io.ringtail.server.job.parts.PartMessages.request;
 
-import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.ManyStrings;
 import io.ringtail.server.command.NamedDatabases;
 import io.ringtail.server.session.Parts;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +16,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** How commands with keys of several slots are carried out in {@link Parts}. Stateless. */
@@ -29,98 +32,131 @@ final class CommandParts {
         return switch (command.name()) {
             case "del", "unlink" -> new BySlot(command, request, database, false);
             case "mset" -> new BySlot(command, request, database, true);
-            case "msetnx" -> new SetAllIfNone(command, request, database);
-            case "msetex" -> new SetManyParts(request, database);
+            case "msetnx" -> setAllIfNone(request, database);
+            case "msetex" -> setMany(request, database);
             case "rename" -> new Rename(request, database, false);
             case "renamenx" -> new Rename(request, database, true);
             case "copy" -> new Copy(request, database, databaseCount);
             case "smove" -> new MoveElement(request, database);
-            default -> command.taking() == null ? null : TakingParts.of(command.taking(), request, database);
+            default -> command.taking() == null ? null : new TakingParts(command.taking(), request, database);
         };
+    }
+
+    /** The arguments of {@code [from, to)} slot by slot: each key with what stands behind it. */
+    private static Collection<List<byte[]>> bySlot(Request request, int from, int to, int step) {
+        Map<Integer, List<byte[]>> bySlot = new LinkedHashMap<>();
+        for (int i = from; i < to; i += step) {
+            int slot = HashSlot.of(request.array(), request.offset(i), request.size(i));
+            List<byte[]> ofSlot = bySlot.computeIfAbsent(slot, _ -> new ArrayList<>());
+            ofSlot.addAll(arguments(request, i, Math.min(i + step, to), 1));
+        }
+        return bySlot.values();
+    }
+
+    private static List<byte[]> arguments(Request request, int from, int to, int step) {
+        return IntStream.iterate(from, i -> i < to, i -> i + step).mapToObj(request::bytes).toList();
     }
 
     /** The same for each slot: what is counted is added up. */
     private static final class BySlot extends Steps {
+        private final List<Part> parts;
+        private final boolean answersOk;
+
         BySlot(Command command, Request request, int database, boolean answersOk) {
             super(database);
-            step = none -> {
-                step = replies -> end(answersOk ? OK : Parts.integerReply(replies.stream().mapToLong(Parts::integer).sum()));
-                return split(command, request, database);
-            };
+            this.answersOk = answersOk;
+            parts = bySlot(request, command.firstKey(), request.count(), Math.max(1, command.keyStep())).stream()
+                    .map(arguments -> part(database, request.bytes(0), arguments))
+                    .toList();
         }
-    }
 
-    /** A request for each slot, with what stands behind each key. */
-    private static List<Parts.Part> split(Command command, Request request, int database) {
-        Map<Integer, List<byte[]>> bySlot = new LinkedHashMap<>();
-        Key key = new Key();
-        int step = Math.max(1, command.keyStep());
-        for (int i = command.firstKey(); i < request.count(); i += step) {
-            int slot = key.set(database, request.array(), request.offset(i), request.size(i)).slot();
-            List<byte[]> arguments = bySlot.computeIfAbsent(slot, unused -> new ArrayList<>(List.of(request.bytes(0))));
-            for (int j = i; j < Math.min(i + step, request.count()); j++) {
-                arguments.add(request.bytes(j));
-            }
+        @Override
+        List<Part> begin() {
+            return run(parts, replies -> answersOk ? end(OK) : end(replies.stream().mapToLong(Parts::integer).sum()));
         }
-        Collection<List<byte[]>> all = bySlot.values();
-        return all.stream().map(arguments -> part(database, arguments.toArray(byte[][]::new))).toList();
     }
 
     /** {@code MSETNX}: sets nothing if one of the keys is there when it looks. */
-    private static final class SetAllIfNone extends Steps {
-        SetAllIfNone(Command command, Request request, int database) {
-            super(database);
-            List<byte[]> exists = new ArrayList<>(List.of(ascii("EXISTS")));
-            byte[][] mset = new byte[request.count()][];
-            mset[0] = ascii("MSET");
-            for (int i = command.firstKey(); i < request.count(); i++) {
-                mset[i] = request.bytes(i);
-                if ((i - command.firstKey()) % command.keyStep() == 0) {
-                    exists.add(mset[i]);
-                }
+    private static Parts setAllIfNone(Request request, int database) {
+        List<Parts.Part> writes = List.of(part(database, "MSET", arguments(request, 1, request.count(), 1)));
+        return new SetIf(database, arguments(request, 1, request.count(), 2), found -> found == 0, writes);
+    }
+
+    /** {@code MSETEX}: looks at its condition first, and then sets slot by slot. */
+    private static Parts setMany(Request request, int database) {
+        ManyStrings many = ManyStrings.of(request);
+        List<Parts.Part> writes = new ArrayList<>();
+        for (List<byte[]> words : bySlot(request, ManyStrings.FIRST, many.end(), 2)) {
+            words.addFirst(ascii(Integer.toString(words.size() / 2)));
+            if (many.expiry() > 0) {
+                words.add(request.bytes(many.expiry()));
             }
-            step = none -> {
-                step = found -> {
-                    if (Parts.integer(found.getFirst()) > 0) {
-                        return end(Parts.integerReply(0));
-                    }
-                    step = set -> end(Parts.integerReply(1));
-                    return List.of(part(database, mset));
-                };
-                return List.of(part(database, exists.toArray(byte[][]::new)));
-            };
+            if (many.hasTime(request)) {
+                words.add(request.bytes(many.expiry() + 1));
+            }
+            writes.add(part(database, request.bytes(0), words));
+        }
+        LongPredicate isMet = many.condition() == ManyStrings.Condition.ANY ? null : many::isMetBy;
+        return new SetIf(database, arguments(request, ManyStrings.FIRST, many.end(), 2), isMet, writes);
+    }
+
+    /** Writes if so many of some keys exist as a condition asks for. */
+    private static final class SetIf extends Steps {
+        private final List<byte[]> keys;
+        private final @Nullable LongPredicate isMet;
+        private final List<Part> writes;
+
+        /** @param isMet null if there is no condition */
+        SetIf(int database, List<byte[]> keys, @Nullable LongPredicate isMet, List<Part> writes) {
+            super(database);
+            this.keys = keys;
+            this.isMet = isMet;
+            this.writes = writes;
+        }
+
+        @Override
+        List<Part> begin() {
+            if (isMet == null) {
+                return set();
+            }
+            return ask(part(database, "EXISTS", keys), found -> isMet.test(Parts.integer(found)) ? set() : end(0));
+        }
+
+        private List<Part> set() {
+            return run(writes, _ -> end(1));
         }
     }
 
     /** Reads a value with its end, as {@code DUMP} and {@code PEXPIRETIME} tell them, and restores it elsewhere. */
     private abstract static class Carry extends Steps {
-        Carry(int database) {
+        final byte[] source;
+        private final byte[] destination;
+
+        Carry(Request request, int database) {
             super(database);
+            source = request.bytes(1);
+            destination = request.bytes(2);
         }
 
-        /** The parts that read the value; {@link #restore} takes their replies. */
-        final List<Part> dump(byte[] source) {
-            return List.of(new Part(
-                    database,
-                    true,
-                    List.of(request(ascii("DUMP"), source), request(ascii("PEXPIRETIME"), source)),
-                    List.of()));
-        }
-
-        /** The part that stores it; null when there was none. */
-        static @Nullable Part restore(byte[] dumped, int database, byte[] destination, boolean replaces) {
-            List<byte[]> answers = PartMessages.elements(dumped);
-            if (answers != null && Parts.isError(answers.getFirst())) {
-                throw new PartFailed(answers.getFirst());
-            }
-            byte[] payload = answers == null ? null : PartMessages.bulk(answers.getFirst());
-            if (answers == null || payload == null) {
-                return null;
-            }
-            byte[] end = ascii(Long.toString(Math.max(0, Parts.integer(answers.get(1)))));
-            return replaces
-                    ? part(database, ascii("RESTORE"), destination, end, payload, ascii("ABSTTL"), ascii("REPLACE"))
-                    : part(database, ascii("RESTORE"), destination, end, payload, ascii("ABSTTL"));
+        /** @param ifNone the reply when there is no value */
+        final List<Part> carry(int into, boolean replaces, byte[] ifNone, Function<byte[], List<Part>> restored) {
+            List<Request> reads = List.of(Request.of(ascii("DUMP"), source), Request.of(ascii("PEXPIRETIME"), source));
+            return ask(new Part(database, true, reads, List.of()), dumped -> {
+                List<byte[]> answers = PartMessages.elements(dumped);
+                if (answers != null && Parts.isError(answers.getFirst())) {
+                    return failed(answers.getFirst(), answers);
+                }
+                byte[] payload = answers == null ? null : PartMessages.bulk(answers.getFirst());
+                if (answers == null || payload == null) {
+                    return end(ifNone);
+                }
+                byte[] end = ascii(Long.toString(Math.max(0, Parts.integer(answers.get(1)))));
+                List<byte[]> words = new ArrayList<>(List.of(destination, end, payload, ascii("ABSTTL")));
+                if (replaces) {
+                    words.add(ascii("REPLACE"));
+                }
+                return ask(part(into, "RESTORE", words), restored);
+            });
         }
 
         static boolean isBusy(byte[] error) {
@@ -133,37 +169,29 @@ final class CommandParts {
         private final boolean onlyIfNone;
 
         Rename(Request request, int database, boolean onlyIfNone) {
-            super(database);
+            super(request, database);
             this.onlyIfNone = onlyIfNone;
-            byte[] source = request.bytes(1);
-            byte[] destination = request.bytes(2);
-            step = none -> {
-                step = dumped -> {
-                    Part restore = restore(dumped.getFirst(), database, destination, !onlyIfNone);
-                    if (restore == null) {
-                        return end(NO_SUCH_KEY);
-                    }
-                    step = restored -> {
-                        step = deleted -> end(onlyIfNone ? Parts.integerReply(1) : OK);
-                        return List.of(part(database, ascii("DEL"), source));
-                    };
-                    return List.of(restore);
-                };
-                return dump(source);
-            };
+        }
+
+        @Override
+        List<Part> begin() {
+            byte[] reply = onlyIfNone ? Parts.integerReply(1) : OK;
+            return carry(database, !onlyIfNone, NO_SUCH_KEY, _ -> ask(command("DEL", source), _ -> end(reply)));
         }
 
         @Override
         List<Part> failed(byte[] error, List<byte[]> replies) {
-            return end(onlyIfNone && isBusy(error) ? Parts.integerReply(0) : error);
+            return onlyIfNone && isBusy(error) ? end(0) : end(error);
         }
     }
 
     private static final class Copy extends Carry {
+        private boolean replaces;
+        private int into;
+
         Copy(Request request, int database, int databaseCount) {
-            super(database);
-            boolean replaces = false;
-            int into = database;
+            super(request, database);
+            into = database;
             for (int i = 3; i < request.count(); i++) {
                 if (request.size(i) == 2) {
                     i++;
@@ -172,73 +200,60 @@ final class CommandParts {
                     replaces = true;
                 }
             }
-            boolean mayReplace = replaces;
-            int other = into;
-            step = none -> {
-                step = dumped -> {
-                    Part restore = restore(dumped.getFirst(), other, request.bytes(2), mayReplace);
-                    if (restore == null) {
-                        return end(Parts.integerReply(0));
-                    }
-                    step = restored -> end(Parts.integerReply(1));
-                    return List.of(restore);
-                };
-                return dump(request.bytes(1));
-            };
+        }
+
+        @Override
+        List<Part> begin() {
+            return carry(into, replaces, Parts.integerReply(0), _ -> end(1));
         }
 
         @Override
         List<Part> failed(byte[] error, List<byte[]> replies) {
-            return end(isBusy(error) ? Parts.integerReply(0) : error);
+            return isBusy(error) ? end(0) : end(error);
         }
     }
 
     /**
-     * {@code SMOVE}: of several who move a member, the one that takes it out of the source moves it. Should the destination
-     * not take it, it is put back.
+     * {@code SMOVE}: of several who move a member, the one that takes it out of the source moves it. Should the
+     * destination not take it, it is put back.
      */
     private static final class MoveElement extends Steps {
         private final byte[] source;
+        private final byte[] destination;
         private final byte[] member;
         private boolean isTaken;
 
         MoveElement(Request request, int database) {
             super(database);
             source = request.bytes(1);
+            destination = request.bytes(2);
             member = request.bytes(3);
-            byte[] destination = request.bytes(2);
-            step = none -> {
-                step = looked -> {
-                    if (Parts.integer(looked.get(1)) == 0) {
-                        return end(Parts.integerReply(0));
-                    }
-                    step = taken -> {
-                        if (Parts.integer(taken.getFirst()) == 0) {
-                            return end(Parts.integerReply(0));
-                        }
-                        isTaken = true;
-                        step = put -> end(Parts.integerReply(1));
-                        return List.of(part(database, ascii("SADD"), destination, member));
-                    };
-                    return List.of(part(database, ascii("SREM"), source, member));
-                };
-                // The last finds out whether the destination can take it.
-                return List.of(
-                        part(database, ascii("EXISTS"), source),
-                        part(database, ascii("SISMEMBER"), source, member),
-                        part(database, ascii("SISMEMBER"), destination, member));
-            };
+        }
+
+        @Override
+        List<Part> begin() {
+            // The last finds out whether the destination can take it.
+            List<Part> looks = List.of(
+                    command("EXISTS", source),
+                    command("SISMEMBER", source, member),
+                    command("SISMEMBER", destination, member));
+            return run(looks, looked ->
+                    Parts.integer(looked.get(1)) == 0 ? end(0) : ask(command("SREM", source, member), this::put));
+        }
+
+        private List<Part> put(byte[] removed) {
+            isTaken = Parts.integer(removed) != 0;
+            return isTaken ? ask(command("SADD", destination, member), _ -> end(1)) : end(0);
         }
 
         @Override
         List<Part> failed(byte[] error, List<byte[]> replies) {
             if (!isTaken) {
                 boolean isNothing = !Parts.isError(replies.getFirst()) && Parts.integer(replies.getFirst()) == 0;
-                return end(isNothing ? Parts.integerReply(0) : error);
+                return isNothing ? end(0) : end(error);
             }
             isTaken = false;
-            step = back -> end(error);
-            return List.of(part(database, ascii("SADD"), source, member));
+            return ask(command("SADD", source, member), _ -> end(error));
         }
     }
 }

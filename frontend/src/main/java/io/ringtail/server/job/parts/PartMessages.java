@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the requests of {@link Parts}, and takes their replies apart. Pure. */
@@ -17,12 +18,22 @@ public final class PartMessages {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    static Request request(byte[]... arguments) {
-        return Request.of(arguments);
+    static Parts.Part part(int database, String name, List<byte[]> arguments) {
+        return part(database, ascii(name), arguments);
     }
 
-    static Parts.Part part(int database, byte[]... arguments) {
-        return Parts.Part.of(database, request(arguments));
+    static Parts.Part part(int database, byte[] name, List<byte[]> arguments) {
+        byte[][] words = Stream.concat(Stream.of(name), arguments.stream()).toArray(byte[][]::new);
+        return Parts.Part.of(database, Request.of(words));
+    }
+
+    /** Where the first line of a reply ends. */
+    private static int behindLine(byte[] reply) {
+        int at = 0;
+        while (reply[at] != '\n') {
+            at++;
+        }
+        return at + 1;
     }
 
     /** The elements of an array that was answered; null when it is null. */
@@ -30,10 +41,7 @@ public final class PartMessages {
         if (array[0] == '_' || array[1] == '-') {
             return null;
         }
-        int at = 0;
-        while (array[at++] != '\n') {
-            continue;
-        }
+        int at = behindLine(array);
         List<byte[]> elements = new ArrayList<>();
         while (at < array.length) {
             int end = ReplyScanner.end(array, at);
@@ -48,10 +56,6 @@ public final class PartMessages {
         if (reply[0] != '$' || reply[1] == '-') {
             return null;
         }
-        int at = 0;
-        while (reply[at++] != '\n') {
-            continue;
-        }
-        return Arrays.copyOfRange(reply, at, reply.length - 2);
+        return Arrays.copyOfRange(reply, behindLine(reply), reply.length - 2);
     }
 }

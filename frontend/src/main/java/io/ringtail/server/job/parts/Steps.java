@@ -2,21 +2,11 @@ package io.ringtail.server.job.parts;
 
 import io.ringtail.server.session.Parts;
 import java.util.List;
+import java.util.function.Function;
 
 /** Parts that take one step after the other. Each step says what comes after it. Made for one request. */
 abstract class Steps implements Parts {
     static final byte[] OK = PartMessages.ascii("+OK\r\n");
-
-    /** A command within a transaction has been answered with an error. */
-    static final class PartFailed extends RuntimeException {
-        static final long serialVersionUID = 1L;
-        final transient byte[] error;
-
-        PartFailed(byte[] error) {
-            super(null, null, false, false);
-            this.error = error;
-        }
-    }
 
     /** What the next replies are for. */
     interface Step {
@@ -24,11 +14,34 @@ abstract class Steps implements Parts {
     }
 
     final int database;
-    Step step = replies -> end(OK);
+    private Step step = _ -> begin();
     private byte[] reply = OK;
 
     Steps(int database) {
         this.database = database;
+    }
+
+    /** The first parts. */
+    abstract List<Part> begin();
+
+    /** Has parts run at the same time, and says what their replies are for. */
+    final List<Part> run(List<Part> parts, Step next) {
+        step = next;
+        return parts;
+    }
+
+    /** The same for one part. */
+    final List<Part> ask(Part part, Function<byte[], List<Part>> next) {
+        return run(List.of(part), replies -> next.apply(replies.getFirst()));
+    }
+
+    /** A command in the request's database. */
+    final Part command(String name, byte[]... arguments) {
+        return PartMessages.part(database, name, List.of(arguments));
+    }
+
+    final List<Part> end(long number) {
+        return end(Parts.integerReply(number));
     }
 
     final List<Part> end(byte[] with) {
@@ -43,11 +56,7 @@ abstract class Steps implements Parts {
                 return failed(each, replies);
             }
         }
-        try {
-            return step.take(replies);
-        } catch (PartFailed e) {
-            return failed(e.error, replies);
-        }
+        return step.take(replies);
     }
 
     /** One of the parts has been answered with an error. */

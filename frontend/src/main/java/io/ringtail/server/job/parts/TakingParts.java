@@ -1,11 +1,9 @@
 package io.ringtail.server.job.parts;
 
 import static io.ringtail.server.job.parts.PartMessages.ascii;
-import static io.ringtail.server.job.parts.PartMessages.part;
 
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Taking;
-import io.ringtail.server.session.Parts;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,21 +23,20 @@ final class TakingParts extends Steps {
     private @Nullable Part putBack;
     private boolean isPuttingBack;
 
-    private TakingParts(Taking taking, Request request, int database) {
+    TakingParts(Taking taking, Request request, int database) {
         super(database);
         this.taking = taking;
-        this.request = request;
-        this.sources = taking.sources(request);
+        this.request = request.copy();
+        this.sources = taking.sources(this.request);
     }
 
-    static Parts of(Taking taking, Request request, int database) {
-        TakingParts parts = new TakingParts(taking, request.copy(), database);
-        parts.step = _ -> switch (taking.form()) {
-            case POP, COUNTED_POP -> parts.popFrom(0);
-            case MOVE -> parts.lookAtSource();
-            case READ -> parts.checkGroups();
+    @Override
+    List<Part> begin() {
+        return switch (taking.form()) {
+            case POP, COUNTED_POP -> popFrom(0);
+            case MOVE -> lookAtSource();
+            case READ -> checkGroups();
         };
-        return parts;
     }
 
     private Part ofSource(int which) {
@@ -47,10 +44,9 @@ final class TakingParts extends Steps {
     }
 
     private List<Part> popFrom(int which) {
-        step = replies -> Taking.isNothing(replies.getFirst().length) && which + 1 < sources.length
-                ? popFrom(which + 1)
-                : end(replies.getFirst());
-        return List.of(ofSource(which));
+        boolean isLast = which + 1 == sources.length;
+        return ask(ofSource(which), reply ->
+                Taking.isNothing(reply.length) && !isLast ? popFrom(which + 1) : end(reply));
     }
 
     /** Nothing is changed unless all streams have the group and all ids are valid. */
@@ -63,21 +59,20 @@ final class TakingParts extends Steps {
         for (int which = 0; which < sources.length; which++) {
             byte[] key = request.bytes(sources[which]);
             int id = sources[which] + sources.length;
-            checks.add(part(database, ascii("XPENDING"), key, request.bytes(option + 1), ascii("0"), ascii("0"), ONE));
+            checks.add(command("XPENDING", key, request.bytes(option + 1), ascii("0"), ascii("0"), ONE));
             if (request.is(id, "$") || request.is(id, "+")) {
                 // XREAD would take these.
                 checks.add(ofSource(which));
             } else if (!request.is(id, ">")) {
-                checks.add(part(database, ascii("XREAD"), ascii("COUNT"), ONE, ascii("STREAMS"), key, request.bytes(id)));
+                checks.add(command("XREAD", ascii("COUNT"), ONE, ascii("STREAMS"), key, request.bytes(id)));
             }
         }
-        step = _ -> readAll();
-        return checks;
+        return run(checks, _ -> readAll());
     }
 
     /** Each reply is an array or a map of one stream. */
     private List<Part> readAll() {
-        step = replies -> {
+        return run(IntStream.range(0, sources.length).mapToObj(this::ofSource).toList(), replies -> {
             List<byte[]> found = replies.stream().filter(reply -> !Taking.isNothing(reply.length)).toList();
             if (found.isEmpty()) {
                 return end(replies.getFirst());
@@ -86,36 +81,31 @@ final class TakingParts extends Steps {
             all.writeBytes(ascii((char) found.getFirst()[0] + Integer.toString(found.size()) + "\r\n"));
             found.forEach(reply -> all.write(reply, "*1\r\n".length(), reply.length - "*1\r\n".length()));
             return end(all.toByteArray());
-        };
-        return IntStream.range(0, sources.length).mapToObj(this::ofSource).toList();
+        });
     }
 
     private List<Part> lookAtSource() {
-        step = replies -> {
-            if (Taking.isNothing(replies.getFirst().length)) {
-                return end(replies.getFirst());
+        return ask(command("LINDEX", request.bytes(1), ascii("0")), first -> {
+            if (Taking.isNothing(first.length)) {
+                return end(first);
             }
-            step = _ -> move();
             // This fails if the destination is of another type.
-            return List.of(part(database, ascii("LLEN"), request.bytes(2)));
-        };
-        return List.of(part(database, ascii("LINDEX"), request.bytes(1), ascii("0")));
+            return ask(command("LLEN", request.bytes(2)), _ -> move());
+        });
     }
 
     private List<Part> move() {
         boolean namesEnds = request.count() > 4;
         String from = namesEnds && request.is(3, "LEFT") ? "L" : "R";
         String to = namesEnds && request.is(4, "RIGHT") ? "R" : "L";
-        step = popped -> {
-            byte[] element = PartMessages.bulk(popped.getFirst());
+        return ask(command(from + "POP", request.bytes(1)), popped -> {
+            byte[] element = PartMessages.bulk(popped);
             if (element == null) {
-                return end(popped.getFirst());
+                return end(popped);
             }
-            putBack = part(database, ascii(from + "PUSH"), request.bytes(1), element);
-            step = _ -> end(popped.getFirst());
-            return List.of(part(database, ascii(to + "PUSH"), request.bytes(2), element));
-        };
-        return List.of(part(database, ascii(from + "POP"), request.bytes(1)));
+            putBack = command(from + "PUSH", request.bytes(1), element);
+            return ask(command(to + "PUSH", request.bytes(2), element), _ -> end(popped));
+        });
     }
 
     @Override
@@ -128,7 +118,6 @@ final class TakingParts extends Steps {
             return end(ascii("-ERR the element was popped and may be lost: neither list has taken it: " + text + "\r\n"));
         }
         isPuttingBack = true;
-        step = _ -> end(error);
-        return putBack == null ? end(error) : List.of(putBack);
+        return putBack == null ? end(error) : ask(putBack, _ -> end(error));
     }
 }

@@ -33,9 +33,9 @@ public interface Delegates {
     /** Is told on the event loop what a worker has made of a job. */
     interface WorkerListener {
         /** @param position up to which the log has to be durable before the reply may go */
-        void done(JobState state, long position);
+        void workDone(JobState state, long position);
 
-        void refused(String error);
+        void workRefused(String error);
     }
 
     /** Runs a job without a session in a pipeline of its own, at the levels of {@code client}. */

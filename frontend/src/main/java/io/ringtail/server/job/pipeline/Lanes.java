@@ -2,21 +2,36 @@ package io.ringtail.server.job.pipeline;
 
 import io.netty.util.collection.IntObjectHashMap;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
+import io.ringtail.cluster.quorum.Failure;
+import io.ringtail.cluster.quorum.FailureTexts;
+import io.ringtail.cluster.route.Places;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The jobs that have left one pipeline and are not answered, and the pipeline's rule of order: a job waits for earlier
  * jobs only where they may touch the same slot, and it rather queues behind them at that slot's owner. Confined to the
  * event loop.
  */
-final class Lanes implements Lane.Listener {
+final class Lanes {
 
     /** Of one pipeline. Later jobs wait until all of these are answered. */
     private static final int JOBS_MAX = 1024;
 
     private static final int BYTES_MAX = 1 << 20;
+
+    private static final int BATCH_BYTES_MAX = 256 << 10;
+    private static final long RETRY_MILLIS = 5;
+    private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
     enum Order {
         /** No earlier job concerns the job. */
@@ -34,6 +49,7 @@ final class Lanes implements Lane.Listener {
         /** Some jobs have been answered. */
         void lanesChanged();
 
+        /** False while the client does not take the replies that it has. */
         boolean takesReplies();
     }
 
@@ -90,7 +106,7 @@ final class Lanes implements Lane.Listener {
     void add(Job job, Destination to) {
         Lane lane = bySlot.get(to.slot());
         if (lane == null) {
-            lane = new Lane(to.slot(), loop, client, this);
+            lane = new Lane(to.slot());
             bySlot.put(to.slot(), lane);
             loop.owners().laneOpened(to.slot());
         }
@@ -100,25 +116,186 @@ final class Lanes implements Lane.Listener {
         lane.add(job, to);
     }
 
-    @Override
-    public void answered(Job job, boolean isWide) {
-        jobCount--;
-        wideCount -= isWide ? 1 : 0;
-        bytes -= job.bytes();
-        listener.answered(job);
-    }
+    private static final class Entry {
+        final Job job;
+        final boolean isWide;
+        /** Null if the job's route may be out of date. */
+        @Nullable
+        Destination routed;
 
-    @Override
-    public void changed(Lane lane) {
-        if (lane.isEmpty()) {
-            bySlot.remove(lane.slot);
-            loop.owners().laneClosed(lane.slot);
+        Entry(Job job, boolean isWide) {
+            this.job = job;
+            this.isWide = isWide;
         }
-        listener.lanesChanged();
     }
 
-    @Override
-    public boolean takesReplies() {
-        return listener.takesReplies();
+    /**
+     * The jobs of one pipeline for one slot, from when they leave the pipeline until they are answered.
+     *
+     * <p>Invariant: at most one batch is under way, and it has the first jobs of the lane. So jobs that an owner hands back
+     * are sent again before any later job, and no job overtakes another.
+     */
+    private final class Lane {
+
+        final int slot;
+        private final ArrayDeque<Entry> entries = new ArrayDeque<>(2);
+        private final Runnable send = this::send;
+        /** Whether the jobs go at the end of this turn, so that their routes are fresh. */
+        private boolean isGathering;
+        /** Until when the jobs wait for an owner that takes them; 0 before they have had to. */
+        private long dueNanos;
+
+        Lane(int slot) {
+            this.slot = slot;
+        }
+
+        void add(Job job, Destination to) {
+            if (entries.isEmpty()) {
+                isGathering = true;
+                loop.turns().beforeTurnEnds(send);
+            }
+            Entry entry = new Entry(job, to.isWide());
+            entry.routed = isGathering ? to : null;
+            entries.add(entry);
+        }
+
+        private void send() {
+            isGathering = false;
+            try {
+                sendFirst();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                // Nothing has been sent, and nobody else would go on with the lane.
+                LOG.error("a command for slot {} could not be sent", slot, e);
+                failFirst("ERR internal error");
+            }
+        }
+
+        private void failFirst(String error) {
+            entries.element().job.answerError(error);
+            answerFirst();
+            goOn();
+        }
+
+        private void sendFirst() {
+            Job first = entries.element().job;
+            if (first.isCancelled()) {
+                first.answerNothing();
+                answerFirst();
+                goOn();
+            } else if (!listener.takesReplies()) {
+                sendLater();
+            } else {
+                Destination to = destination(entries.element());
+                if (to == null) {
+                    runAside(first.again());
+                } else if (to.memberId() == Places.NOBODY) {
+                    awaitOwner();
+                } else {
+                    send(to);
+                }
+            }
+        }
+
+        private @Nullable Destination destination(Entry entry) {
+            Destination known = entry.routed;
+            entry.routed = null;
+            return known != null ? known : loop.executor().route(entry.job, client);
+        }
+
+        /** Sends the first job, and those behind it that have the same owner. */
+        private void send(Destination to) {
+            int jobsMax = loop.owners().batchJobsMax(to.memberId());
+            List<Job> jobs = new ArrayList<>(Math.min(entries.size(), jobsMax));
+            long batchBytes = 0;
+            boolean takesMore = true;
+            for (Entry entry : entries) {
+                takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX;
+                if (takesMore && !jobs.isEmpty()) {
+                    Destination its = destination(entry);
+                    takesMore = its != null && its.memberId() == to.memberId() && its.slot() == to.slot();
+                }
+                entry.routed = null;
+                if (takesMore) {
+                    jobs.add(entry.job);
+                    batchBytes += entry.job.bytes();
+                }
+            }
+            JobBatch.Client of =
+                    new JobBatch.Client(client.readLevel(), client.writeLevel(), client.acceptances(), client.trace());
+            loop.owners().send(new JobBatch(to.slot(), of, jobs, this::ended), to, client);
+        }
+
+        private void ended(JobBatch batch) {
+            for (int i = 0; i < batch.answeredCount(); i++) {
+                answerFirst();
+                dueNanos = 0;
+            }
+            switch (batch.rest()) {
+                case NONE, FULL -> goOn();
+                case MOVED -> awaitOwner();
+                case TOO_LONG -> runAside(entries.element().job.again());
+                case IN_PARTS -> {
+                    Job again = entries.element().job.again();
+                    again.findings().note(Finding.NEEDS_PARTS);
+                    runAside(again);
+                }
+            }
+            if (batch.answeredCount() > 0 && !entries.isEmpty()) {
+                listener.lanesChanged();
+            }
+        }
+
+        private void awaitOwner() {
+            Job first = entries.element().job;
+            long nowNanos = loop.turns().nanoTime();
+            if (dueNanos == 0) {
+                dueNanos =
+                        nowNanos + TimeUnit.MILLISECONDS.toNanos(loop.owners().patienceMillis());
+            }
+            if (first.isBriefRead()) {
+                // It has gone to the owner only to follow other jobs, and needs no leader.
+                runAside(first.again());
+            } else if (nowNanos - dueNanos < 0) {
+                sendLater();
+            } else {
+                failFirst(FailureTexts.of(Failure.NO_LEADER));
+            }
+        }
+
+        private void sendLater() {
+            entries.forEach(entry -> entry.routed = null);
+            loop.turns().schedule(() -> loop.turns().beforeTurnEnds(send), RETRY_MILLIS);
+        }
+
+        /** The first job cannot go to an owner. The others wait until a pipeline of its own has answered it. */
+        private void runAside(Job again) {
+            entries.forEach(entry -> entry.routed = null);
+            loop.delegates().runAside(again, client, reply -> {
+                entries.element().job.answer(reply);
+                answerFirst();
+                goOn();
+            });
+        }
+
+        private void answerFirst() {
+            Entry first = entries.remove();
+            if (!first.job.isRead()) {
+                loop.owners().written(slot);
+            }
+            jobCount--;
+            wideCount -= first.isWide ? 1 : 0;
+            bytes -= first.job.bytes();
+            listener.answered(first.job);
+        }
+
+        private void goOn() {
+            if (entries.isEmpty()) {
+                bySlot.remove(slot);
+                loop.owners().laneClosed(slot);
+            } else {
+                loop.turns().beforeTurnEnds(send);
+            }
+            listener.lanesChanged();
+        }
     }
 }

@@ -18,7 +18,6 @@ import io.ringtail.server.job.JobState.Stage;
 import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Parts;
-import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +29,12 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>One job is the <i>head</i>. The pipeline takes the next job when the head is answered or has left for a slot's
  *       queue. {@link Lanes} has the jobs that have left, and the rule of order.
- *   <li>Replies go out in the order of their jobs ({@link ReplyQueue}).
+ *   <li>Replies go out in the order of their jobs ({@link ClientReplies}).
  *   <li>A worker has the head and the reply writer from {@link #endTurn}, which gives the writer away empty, until it
  *       tells what has become of the job.
  * </ol>
  */
-public final class Pipeline implements Job.Host, Lanes.Listener {
-    private static final int SHOWINGS_MAX = 3;
+public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.WorkerListener {
 
     private final JobLoop loop;
     private final Turns turns;
@@ -46,8 +44,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     private final ClientState client;
     private final ReplyMemory memory;
     private final ReplyWriter writer;
-    private final ClientReplies clientReplies;
-    private final ReplyQueue replies;
+    private final ClientReplies replies;
     private final Lanes lanes;
 
     /** Null before the first job, and when the last one has left. */
@@ -70,15 +67,9 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         this.client = client;
         this.memory = memory;
         writer = new ReplyWriter(memory);
-        clientReplies = new ClientReplies(loop.delegates(), session, client, writer, this::lanesChanged);
-        replies = clientReplies.queue();
-        lanes = new Lanes(loop, client, this);
-        showsReads(session == null ? 0 : SHOWINGS_MAX);
-    }
+        replies = new ClientReplies(loop.delegates(), session, client, writer, this::lanesChanged);
 
-    /** Says how often a read may be answered from this node's data in vain, before it goes to a quorum. */
-    public void showsReads(int times) {
-        replies.showings(times);
+        lanes = new Lanes(loop, client, this);
     }
 
     /** Has large replies written into the buffers of a socket's pool. {@link #close} gives them back. */
@@ -127,8 +118,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
         job.goOn();
         int mark = writer.mark();
         int shownBefore = client.pending.shownInTurn();
-        boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
-        client.reply.moveTo(isHeard ? replies.count() : -1, isHeard && replies.mayShow(job));
+        replies.place(job);
         memory.begins(job);
         JobState state = session == null && job.isCancelled() ? findNothing() : executor.admit(job, writer);
         if (state == JobState.READY) {
@@ -147,9 +137,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
             await(job);
             return;
         }
-        if (client.pending.shownInTurn() > shownBefore) {
-            replies.showed(job);
-        }
+        replies.keepIfShown(job, shownBefore);
         answered(job, mark);
     }
 
@@ -195,10 +183,8 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     private void answered(Job job, int mark) {
         client.letGo();
-        if (session != null && job.queued() != null) {
-            session.endTransaction();
-        }
-        clientReplies.countReply(mark);
+        job.endTransaction();
+        replies.countReply(mark);
     }
 
     /** The requests that had come are all run: what was fetched ahead and not asked for is let go. */
@@ -211,12 +197,10 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     // ---- jobs that leave
 
     private void leave(Job job, Destination to) {
-        if (session != null && job.queued() != null) {
-            session.endTransaction();
-        }
+        job.endTransaction();
         boolean staysHead = executor.holdsUpPipeline(job);
         job.leavePipeline();
-        replies.addGap(job, clientReplies.isReplySent());
+        replies.addGap(job);
         lanes.add(job, to);
         head = staysHead ? job : null;
         client.runsNothing();
@@ -368,31 +352,27 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
 
     private void submit(Job job) {
         job.goToWorker();
-        Delegates.WorkerListener listener = new Delegates.WorkerListener() {
-            @Override
-            public void done(JobState state, long position) {
-                workDone(job, state, position);
-            }
-
-            @Override
-            public void refused(String error) {
-                writer.rollback(0);
-                clientReplies.writeError(error, Access.WRITE);
-                workDone(job, JobState.ANSWERED, 0);
-            }
-        };
-        if (loop.delegates().runOnWorker(job, writer, listener)) {
+        if (loop.delegates().runOnWorker(job, writer, this)) {
             return;
         }
         // A transaction that has committed its parts must not be refused.
         boolean isRefused = job.parts() == null;
         if (isRefused) {
-            clientReplies.writeError("ERR too many commands wait for the disk", Access.NONE);
+            replies.writeError("ERR too many commands wait for the disk", Access.NONE);
         }
-        turns.execute(() -> workDone(job, isRefused ? JobState.ANSWERED : Wait.POSTPONED, 0));
+        turns.execute(() -> workDone(isRefused ? JobState.ANSWERED : Wait.POSTPONED, 0));
     }
 
-    private void workDone(Job job, JobState state, long position) {
+    @Override
+    public void workRefused(String error) {
+        writer.rollback(0);
+        replies.writeError(error, Access.WRITE);
+        workDone(JobState.ANSWERED, 0);
+    }
+
+    @Override
+    public void workDone(JobState state, long position) {
+        Job job = Objects.requireNonNull(head);
         job.stopAt(state);
         if (isClosed) {
             release();
@@ -412,13 +392,13 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     // ---- replies
 
     public ClientReplies replies() {
-        return clientReplies;
+        return replies;
     }
 
     /** The log has not taken the turn. If a job has written in it, each reply of the turn becomes this error. */
     public void refuseTurn(String error) {
         if (hasWrittenInTurn && state() != Stage.ON_WORKER) {
-            clientReplies.refuseTurn(error);
+            replies.refuseTurn(error);
         }
     }
 
@@ -446,10 +426,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener {
     /** Takes the next of the held replies; null if they have to wait, or if there are none. */
     public @Nullable ByteBuf takeReady(ByteBufAllocator allocator) {
         ByteBuf ready = replies.takeReady(allocator);
-        HeldReply first = replies.first();
-        if (ready == null && first != null) {
-            clientReplies.maybeRepeatReads(first);
-        } else if (ready != null && first == null && state() == Wait.BEHIND) {
+        if (ready != null && replies.holdsNothing() && state() == Wait.BEHIND) {
             turns.execute(this::goOnBehind);
         }
         return ready;

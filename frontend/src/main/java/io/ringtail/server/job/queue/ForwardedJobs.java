@@ -1,5 +1,6 @@
 package io.ringtail.server.job.queue;
 
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -14,13 +15,16 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.session.Caller;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +127,7 @@ public final class ForwardedJobs {
         Command command = null;
         for (Request request : sent.requests()) {
             command = table.resolve(request);
-            String error = ForwardedCommands.refusal(command, request, sent.isTransaction());
+            String error = refusal(command, request, sent.isTransaction());
             if (error != null) {
                 return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, null), error);
             }
@@ -135,9 +139,33 @@ public final class ForwardedJobs {
         Job job = Job.of(Origin.CLIENT, caller, command, sent.requests().getFirst(), null);
         if (job.isRead() && !sent.isBriefRead()) {
             job.findings().lockReads();
-            job.findings().needReplica();
+            job.findings().note(Finding.NEEDS_REPLICA);
         }
         return new Received(job, null);
+    }
+
+    /**
+     * The error for a request that must not run; null if it may. A forwarded job skips the checks of a client's
+     * command, and runs on an event loop, in the way of all other jobs of its slot.
+     *
+     * @param command what the request names; null if this node does not know it
+     */
+    private static @Nullable String refusal(@Nullable Command command, Request request, boolean isInTransaction) {
+        if (command == null) {
+            return CommandErrors.unknownCommand(request);
+        }
+        if (!command.takes(request.count())) {
+            return CommandErrors.wrongArity(command);
+        }
+        boolean isForwarded =
+                command.isQueued() && (isInTransaction ? !command.has(CommandFlag.NO_MULTI) : mayHaveOwner(command));
+        return isForwarded ? null : "ERR this command is never forwarded between nodes: " + command.fullName();
+    }
+
+    /** A script may use keys that it does not name. */
+    private static boolean mayHaveOwner(Command command) {
+        boolean usesData = command.has(CommandFlag.WRITE) || command.has(CommandFlag.READONLY);
+        return command.has(CommandFlag.SCRIPT) || (usesData && KeyPositions.hasKeys(command));
     }
 
     private Caller caller(int protocolVersion, int database, JobMessages.@Nullable User user) {
@@ -183,7 +211,7 @@ public final class ForwardedJobs {
         jobCount--;
         Job job = batch.jobs.getFirst();
         if (batch.answeredCount() == 0) {
-            job.answer(ForwardReplies.of(batch.rest()));
+            job.answer(JobReplies.ofForward(batch.rest()));
         }
         beginAnswer(out, MessageType.FORWARD_REPLY, id).writeRaw(job.replyArray(), job.replyOffset(), job.replySize());
         send(to);

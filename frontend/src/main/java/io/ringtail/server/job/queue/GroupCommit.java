@@ -353,7 +353,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
     private boolean isFull() {
         return group.size() >= JOBS_MAX
                 || context.out.writer.size() >= BYTES_MAX
-                || context.execution.stagedBytes() >= BYTES_MAX
+                || context.execution.overlay.encodedBytes() >= BYTES_MAX
                 || (group.size() % JOBS_BETWEEN_LOOKS == 0 && context.turns.nanoTime() - startNanos > NANOS_MAX);
     }
 

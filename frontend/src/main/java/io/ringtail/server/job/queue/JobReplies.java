@@ -6,6 +6,7 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.protocol.ReplySyntax;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.pipeline.JobBatch;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -17,6 +18,13 @@ import java.util.List;
 final class JobReplies {
 
     private static final JobBatch.Rest[] RESTS = JobBatch.Rest.values();
+
+    // By these FORWARD hands a job back. Nodes before version 12 compare these very bytes, so they must never change.
+    private static final byte[] MOVED =
+            Job.errorReply("NOREPLICAS the leader of this key has changed; nothing was written");
+    private static final byte[] IN_PARTS = Job.errorReply("INPARTS this command has to be carried out in parts");
+    private static final byte[] TOO_LONG =
+            Job.errorReply("ERR this command has to wait for the disk of a node that cannot");
 
     /** How many jobs were given their replies, and why the others come back. */
     record Summary(int answeredCount, boolean isOutcomeKnown, JobBatch.Rest rest) {}
@@ -56,7 +64,7 @@ final class JobReplies {
 
     /** The same for the only job of a FORWARD. */
     static Summary readForward(byte[] body, Job job) {
-        JobBatch.Rest rest = ForwardReplies.restOf(body);
+        JobBatch.Rest rest = restOfForward(body);
         if (rest != JobBatch.Rest.NONE) {
             return new Summary(0, false, rest);
         }
@@ -69,5 +77,21 @@ final class JobReplies {
             throw new MalformedMessageException("a job's reply of " + size + " bytes is not one RESP value");
         }
         job.answer(body, offset, size);
+    }
+
+    /** The reply for the only job of a batch, which was handed back. */
+    static byte[] ofForward(JobBatch.Rest rest) {
+        return switch (rest) {
+            case IN_PARTS -> IN_PARTS;
+            case TOO_LONG -> TOO_LONG;
+            case MOVED, FULL, NONE -> MOVED;
+        };
+    }
+
+    static JobBatch.Rest restOfForward(byte[] reply) {
+        if (Arrays.equals(reply, MOVED)) {
+            return JobBatch.Rest.MOVED;
+        }
+        return Arrays.equals(reply, IN_PARTS) ? JobBatch.Rest.IN_PARTS : JobBatch.Rest.NONE;
     }
 }

@@ -49,11 +49,11 @@ public final class RemoteQueues {
             // What the client has written before comes before: the jobs read it there.
             links.quorums().endTurn();
         }
-        long timeoutMillis = links.leaders().patienceMillis();
+        long timeoutMillis = links.leaders().at.patienceMillis();
         for (int i = 0; i < batch.jobs.size(); i++) {
             timeoutMillis = Math.max(
                     timeoutMillis,
-                    links.leaders().patienceMillis()
+                    links.leaders().at.patienceMillis()
                             + batch.jobs.get(i).findings().extraMillis());
         }
         boolean isSent;

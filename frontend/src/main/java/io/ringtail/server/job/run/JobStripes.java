@@ -1,5 +1,6 @@
 package io.ringtail.server.job.run;
 
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.Request;
@@ -35,7 +36,7 @@ public final class JobStripes {
 
     /** A client that is not to hear of its own writes knows them by their versions, which must then be in a row. */
     private static boolean needsWhole(Job job) {
-        return job.findings().needsAllStripes()
+        return job.findings().has(Finding.NEEDS_ALL_STRIPES)
                 || job.findings().isLong()
                 || (job.tracker() != null && job.tracker().noLoop)
                 || job.bytes() > Stripes.BYTES_MAX / GROWTH;

@@ -54,7 +54,7 @@ public final class SharedSection {
     public void beginRead(boolean isQuick, long stripes) {
         if (!isHeld
                 || !isQuick
-                || !execution.hasOpenTree()
+                || !execution.overlay.hasDeferred()
                 || !execution.section().suits(stripes)) {
             leave();
             execution.awaitExclusive(stripes);

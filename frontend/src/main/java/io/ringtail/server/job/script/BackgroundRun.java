@@ -2,6 +2,7 @@ package io.ringtail.server.job.script;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Rerun;
@@ -102,7 +103,7 @@ public final class BackgroundRun implements ScriptThreads.Running {
     public static void runCommand(RunContext here, Job job, Command command) {
         Suspension suspension = job.client().suspension();
         if (suspension == null) {
-            job.client().findings().goToBackground();
+            job.client().findings().note(Finding.IN_BACKGROUND);
             throw Rerun.LONG_WORK.restart();
         }
         Call call = here.call();
@@ -208,7 +209,7 @@ public final class BackgroundRun implements ScriptThreads.Running {
             call.data().bulk().enterBackground();
             command.run();
             call.data().bulk().endCommand();
-            execution.keep(Savepoint.COMMAND);
+            execution.overlay.keep(Savepoint.COMMAND);
         } finally {
             execution.detach();
         }

@@ -137,10 +137,10 @@ abstract class ScriptCalls implements LoggingHost {
             }
             here.expectKeys(command, called, database);
             call.begin(command, called, out, database).run(command);
-            call.execution().keep(Savepoint.COMMAND);
+            call.execution().overlay.keep(Savepoint.COMMAND);
             database = call.database();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            call.execution().rollBack(Savepoint.COMMAND);
+            call.execution().overlay.rollBack(Savepoint.COMMAND);
             List<Message> ignored = call.messages().takeFrom(published);
             out.release();
             if (!CommandErrors.isAsInRedis(e)) {

@@ -118,7 +118,7 @@ public final class ScriptRuns {
             if (e.cause() != Rerun.BACKGROUND) {
                 throw e;
             }
-            call.execution().rollBack(Savepoint.COMMAND);
+            call.execution().overlay.rollBack(Savepoint.COMMAND);
             List<Message> ignored = call.messages().takeFrom(published);
             call.reply().rollback(mark);
             return false;
@@ -129,7 +129,7 @@ public final class ScriptRuns {
         Suspension suspension = job.client().suspension();
         runsInAttempt++;
         ScriptCalls script = suspension == null
-                ? new QuickScript(here, job, command, invocation(command), quickBudget, runsInAttempt)
+                ? new QuickScript(job, command, invocation(command))
                 : suspension.part(
                         LongScript.class, () -> new LongScript(here, job, command, invocation(command), suspension));
         try {
@@ -177,6 +177,42 @@ public final class ScriptRuns {
     private void announce(ScriptCalls script) {
         if (script.invocation.isNew()) {
             scripts.replyWhenAnnounced(call);
+        }
+    }
+
+    /**
+     * A script that runs in the exclusive section, as any command does. It gives up when it takes long or would wait for
+     * the disk, and then starts again as a {@link LongScript}.
+     */
+    private final class QuickScript extends ScriptCalls {
+        private static final long STEPS_MAX = 100_000;
+
+        QuickScript(Job job, Command command, Invocation invocation) {
+            super(here, job, command, invocation, call.request());
+        }
+
+        @Override
+        byte[] carryOut(Command command, Request called, int protocolVersion) {
+            quickBudget.countCommand();
+            giveUpIf(command.has(CommandFlag.WORKER) || quickBudget.isSpent(here.call.clockNanos()));
+            return stage(here, command, called, protocolVersion);
+        }
+
+        @Override
+        public void progress(long steps) {
+            giveUpIf(steps > STEPS_MAX || quickBudget.isSpent(System.nanoTime()));
+        }
+
+        private static void giveUpIf(boolean isLong) {
+            if (isLong) {
+                throw Pause.WORKER.restart();
+            }
+        }
+
+        @Override
+        public long randomSeed() {
+            // The random numbers of the scripts of one attempt differ.
+            return findings.randomSeed + runsInAttempt;
         }
     }
 }

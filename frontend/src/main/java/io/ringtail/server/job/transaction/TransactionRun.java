@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
@@ -114,7 +115,7 @@ public final class TransactionRun {
         progress = suspension == null
                 ? plan(queued, isDistributed)
                 : suspension.part(Progress.class, () -> plan(queued, isDistributed));
-        progress.hasScripts |= client.findings().isInBackground();
+        progress.hasScripts |= client.findings().has(Finding.IN_BACKGROUND);
         steps = progress.steps;
         defers = progress.defers || client.findings().isLong();
         if (progress.needsWorker && !call.execution().mayBlock()) {
@@ -198,7 +199,7 @@ public final class TransactionRun {
                 scripts.handle(job, command);
             }
             database = command.name().equals("select") ? call.database() : database;
-            call.execution().keep(Savepoint.COMMAND);
+            call.execution().overlay.keep(Savepoint.COMMAND);
         } catch (ScriptAbort e) {
             throw e;
         } catch (Restart e) {
@@ -214,14 +215,16 @@ public final class TransactionRun {
                 throw e;
             }
             misses = true;
-            call.execution().rollBack(Savepoint.COMMAND);
+            call.execution().overlay.rollBack(Savepoint.COMMAND);
             out.rollback(mark);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // After a miss the next attempt decides. What a worker has committed early cannot be taken back.
-            if (!CommandErrors.isAsInRedis(e) && !misses && !call.execution().hasCommitted()) {
+            if (!CommandErrors.isAsInRedis(e)
+                    && !misses
+                    && !call.execution().overlay.hasCommitted()) {
                 throw e;
             }
-            call.execution().rollBack(Savepoint.COMMAND);
+            call.execution().overlay.rollBack(Savepoint.COMMAND);
             List<Message> ignored = call.messages().takeFrom(published);
             error = context.errorOf(command, e);
             out.rollback(mark);
@@ -239,7 +242,7 @@ public final class TransactionRun {
             MemoryBudget memory = context.services().data().memory();
             long wanted = progress.keptBytes + bytes.readableBytes();
             if (!memory.hasRoomFor(wanted)) {
-                if (!call.execution().hasCommitted()) {
+                if (!call.execution().overlay.hasCommitted()) {
                     throw new CommandFailure(memory.refusal(wanted));
                 }
                 return ("-" + memory.refusal(wanted) + "\r\n").getBytes(StandardCharsets.UTF_8);

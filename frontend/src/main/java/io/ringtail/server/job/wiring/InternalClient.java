@@ -58,9 +58,9 @@ final class InternalClient implements PipelineClient, TurnMember {
         pipeline = new Pipeline(loop, this, null, client, memory);
     }
 
-    /** See {@link Pipeline#showsReads}. */
+    /** See {@link ClientReplies#showsReads}. */
     InternalClient showingReads(int times) {
-        pipeline.showsReads(times);
+        pipeline.replies().showsReads(times);
         return this;
     }
 

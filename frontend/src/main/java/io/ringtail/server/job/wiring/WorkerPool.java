@@ -86,13 +86,13 @@ public final class WorkerPool {
             JobState admitted = here.dispatcher().admit(job, reply);
             JobState state = admitted == JobState.READY ? here.dispatcher().run(job, reply) : admitted;
             long position = here.data().endTurn();
-            loop.execute(() -> listener.done(state, position));
+            loop.execute(() -> listener.workDone(state, position));
         } catch (WriteRefusedException e) {
-            loop.execute(() -> listener.refused(e.reply()));
+            loop.execute(() -> listener.workRefused(e.reply()));
         } catch (RuntimeException | Error e) {
             // The pipeline waits for its worker and must be told. That comes first, because what has kept the job from
             // running may keep the log from being written too.
-            loop.execute(() -> listener.refused("ERR internal error"));
+            loop.execute(() -> listener.workRefused("ERR internal error"));
             LOG.error("a command of client {} failed on a worker", job.caller().peer(), e);
         }
     }

@@ -19,10 +19,10 @@ class ReleasedTextsTest {
     @Test
     void forwardHandsJobsBackByTheReleasedReplies() {
         Map.of(JobBatch.Rest.MOVED, MOVED, JobBatch.Rest.IN_PARTS, IN_PARTS).forEach((rest, text) -> {
-            assertThat(ForwardReplies.of(rest)).isEqualTo(reply(text));
-            assertThat(ForwardReplies.restOf(reply(text))).isEqualTo(rest);
+            assertThat(JobReplies.ofForward(rest)).isEqualTo(reply(text));
+            assertThat(JobReplies.restOfForward(reply(text))).isEqualTo(rest);
         });
-        assertThat(ForwardReplies.restOf(reply(MOVED + "!"))).isEqualTo(JobBatch.Rest.NONE);
+        assertThat(JobReplies.restOfForward(reply(MOVED + "!"))).isEqualTo(JobBatch.Rest.NONE);
     }
 
     @Test
