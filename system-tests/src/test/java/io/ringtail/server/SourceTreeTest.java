@@ -23,8 +23,7 @@ final class SourceTreeTest {
     private static final int FILE_LINES_MAX = 500;
 
     /** These are newer than the checks, and a few lines too long. They may not grow. */
-    private static final Map<String, Integer> LONGER_FILES =
-            Map.of("Conversation.java", 513, "Overlay.java", 526, "Pipeline.java", 524);
+    private static final Map<String, Integer> LONGER_FILES = Map.of("Conversation.java", 513);
 
     /** Lower this number when a file leaves the list. Never raise it. */
     private static final int OLDER_FILE_COUNT = 1455;

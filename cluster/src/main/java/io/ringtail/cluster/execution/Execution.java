@@ -32,7 +32,6 @@ import io.ringtail.engine.record.Stripes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,8 +63,6 @@ public final class Execution implements AutoCloseable {
     /** Clients that have changed something in this turn. */
     private final List<KnownSynced> changed = new ArrayList<>();
     private final @Nullable Peers peers;
-    private Source aloneSource;
-    private Commit aloneCommit;
     private Source clusterSource;
     private Commit clusterCommit;
     private @Nullable Fetcher fetcher;
@@ -84,8 +81,6 @@ public final class Execution implements AutoCloseable {
         StoreReader reader = new StoreReader(store, node.store.residents(), node.store.spills(), section);
         storeSource = new StoreSource(node.store, reader, section, node.collections.knownMembers(), node.census());
         storeCommit = new StoreCommit(node.store, store, reader, section);
-        aloneSource = storeSource;
-        aloneCommit = storeCommit;
         clusterSource = storeSource;
         clusterCommit = storeCommit;
         overlay = new Overlay(
@@ -129,13 +124,6 @@ public final class Execution implements AutoCloseable {
         made.clusterSource = new QuorumSource(made.context, node, peers, timeoutMillis);
         made.clusterCommit = new BackgroundCommit(made.context, peers);
         return made;
-    }
-
-    /** Puts something between commands and the store of a node alone: tests inject faults there. */
-    public void intercept(UnaryOperator<Source> source, UnaryOperator<Commit> commit) {
-        aloneSource = source.apply(aloneSource);
-        aloneCommit = commit.apply(aloneCommit);
-        overlay.use(aloneSource, aloneCommit, true);
     }
 
     /** Whose command is being run. */
@@ -201,7 +189,7 @@ public final class Execution implements AutoCloseable {
             boolean isAlone = now.hasOnly(peers.selfId());
             context.runOn(now);
             isDistributed = !isAlone;
-            overlay.use(isAlone ? aloneSource : clusterSource, isAlone ? aloneCommit : clusterCommit, isAlone);
+            overlay.use(isAlone ? storeSource : clusterSource, isAlone ? storeCommit : clusterCommit, isAlone);
         }
         return isDistributed;
     }
@@ -440,7 +428,7 @@ public final class Execution implements AutoCloseable {
     public long endTurn() {
         section.endTurn();
         try {
-            return (isDistributed ? clusterCommit : aloneCommit).endTurn();
+            return overlay.commit().endTurn();
         } finally {
             for (int i = 0; i < changed.size(); i++) {
                 changed.get(i).logged(storeCommit.loggedPosition());

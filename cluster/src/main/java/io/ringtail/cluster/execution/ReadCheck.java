@@ -36,11 +36,6 @@ public final class ReadCheck {
                 && node.lock.wasEnteredSince(awaitedStamp, context.section.stripes());
     }
 
-    /** Comes before a read that may ask {@link #hasPointerMoved}. */
-    public void forgetPointer() {
-        overlay.followed.clear();
-    }
-
     /** Whether the command has read an inode that its key may not name any more. */
     public boolean hasPointerMoved() {
         return overlay.followed.isSet()
@@ -48,9 +43,12 @@ public final class ReadCheck {
                 && !overlay.followed.isUnchangedIn(overlay.source());
     }
 
-    /** On a worker: notes the versions of the strict keys that the command reads. */
-    public void noteVersions() {
-        overlay.noteVersions(new ReadVersions(this::isReadStrictly, this::awaitWriter));
+    /** @param notesVersions on a worker: whether the versions of the strict keys that the command reads are noted */
+    public void begin(boolean notesVersions) {
+        overlay.followed.clear();
+        if (notesVersions) {
+            overlay.noteVersions(new ReadVersions(this::isReadStrictly, this::awaitWriter));
+        }
     }
 
     private boolean isReadStrictly(Key key) {

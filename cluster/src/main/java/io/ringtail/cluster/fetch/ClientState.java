@@ -79,11 +79,12 @@ public final class ClientState {
 
     /** @param level to read at; null is the client's */
     public void lead(boolean locksAllSlots, @Nullable ConsistencyLevel level) {
-        placement = placement.led(locksAllSlots, level);
+        placement = locksAllSlots || level != null ? new Placement.Led(locksAllSlots, level) : Placement.LED;
     }
 
+    /** The job's records are being asked for. */
     void place() {
-        placement = placement.fetching();
+        placement = isLed() ? placement : Placement.UNLED;
     }
 
     void unplace() {

@@ -39,7 +39,7 @@ public final class JobFindings {
         BLIND,
         /** Somebody hears the job's messages, so the job waits for the earlier writes of its client. */
         FOLLOWS_EARLIER_WRITES,
-        /** A command of the job takes long. It keeps writers from its keys, and runs on a script thread. */
+        /** A command or a script of the job takes long. It keeps writers from its keys, and runs on a script thread. */
         IN_BACKGROUND,
         /** The stripes of the keys that the job names are not enough. */
         NEEDS_ALL_STRIPES,
@@ -201,7 +201,7 @@ public final class JobFindings {
 
     /** Whether the job runs with a suspension. */
     public boolean isLong() {
-        return walksUnderLocks() || has(Finding.IN_BACKGROUND) || (scripts != null && scripts.isLong());
+        return walksUnderLocks() || has(Finding.IN_BACKGROUND);
     }
 
     public Collection<Key> undeclaredKeys() {

@@ -113,8 +113,7 @@ public final class PendingOperations {
      */
     public boolean hasWrites() {
         dropSettled();
-        WriteGroup current = group;
-        return !earlier.isEmpty() || (current != null && !current.isDone());
+        return !earlier.isEmpty() || (group != null && !group.isDone());
     }
 
     /**
@@ -150,18 +149,15 @@ public final class PendingOperations {
     }
 
     public ReadGroup reads() {
-        ReadGroup known = reads;
-        if (known == null) {
-            known = ReadGroup.ofClient();
-            reads = known;
+        if (reads == null) {
+            reads = ReadGroup.ofClient();
         }
-        return known;
+        return reads;
     }
 
     /** How many reads of this turn have been answered with what this node holds. */
     public int shownInTurn() {
-        ReadGroup known = reads;
-        return known == null ? 0 : known.count();
+        return reads == null ? 0 : reads.count();
     }
 
     /** Takes the group of reads that the turn's replies have to wait for; null when there are none under way. */
@@ -182,8 +178,7 @@ public final class PendingOperations {
     /** Whether replies to reads of this client may yet have to be made anew. */
     public boolean hasReads() {
         dropSettledReads();
-        ReadGroup current = reads;
-        return !shown.isEmpty() || (current != null && !current.isCancelled());
+        return !shown.isEmpty() || (reads != null && !reads.isCancelled());
     }
 
     private void dropSettledReads() {
@@ -198,9 +193,8 @@ public final class PendingOperations {
      * are not told of.
      */
     public void unshow(int first) {
-        ReadGroup current = reads;
-        if (current != null) {
-            current.cancel(first);
+        if (reads != null) {
+            reads.cancel(first);
         }
     }
 
@@ -216,9 +210,8 @@ public final class PendingOperations {
                 each.doubtAlso(group);
             }
         }
-        ReadGroup current = reads;
-        if (current != null) {
-            current.doubtAlso(group);
+        if (reads != null) {
+            reads.doubtAlso(group);
         }
     }
 
@@ -226,11 +219,10 @@ public final class PendingOperations {
      * Whether such a read is of this key, or of one with its token; it may be, when there are too many to look through.
      */
     public boolean hasRead(Key key) {
-        ReadGroup current = reads;
         int looked = 0;
-        if (current != null) {
-            looked = current.count();
-            if (looked > MAX_LOOKED_THROUGH || current.has(key.token())) {
+        if (reads != null) {
+            looked = reads.count();
+            if (looked > MAX_LOOKED_THROUGH || reads.has(key.token())) {
                 return true;
             }
         }

@@ -25,16 +25,4 @@ sealed interface Placement {
      * @param readLevel null is the client's
      */
     record Led(boolean clears, @Nullable ConsistencyLevel readLevel) implements Placement {}
-
-    default Placement led(boolean clears, @Nullable ConsistencyLevel readLevel) {
-        return clears || readLevel != null ? new Led(clears, readLevel) : LED;
-    }
-
-    /** The job's records are being asked for. */
-    default Placement fetching() {
-        return switch (this) {
-            case Unplaced _, Unled _ -> UNLED;
-            case Led led -> led;
-        };
-    }
 }

@@ -15,7 +15,6 @@ public final class ScriptFindings {
     /** One key of each slot that the job has come upon without the lock, in that order. */
     private final Map<LockGrant.Request, Key> undeclared = new LinkedHashMap<>();
 
-    private boolean isLong;
     private int fetches;
     private WriteKind writeKind = WriteKind.REMOVES;
 
@@ -25,15 +24,6 @@ public final class ScriptFindings {
 
     Collection<Key> undeclaredKeys() {
         return undeclared.values();
-    }
-
-    /** The job runs with a suspension from now on. */
-    public void takesLong() {
-        isLong = true;
-    }
-
-    boolean isLong() {
-        return isLong;
     }
 
     /** Counts a restart for a record or a lock, and returns how many there have been. */

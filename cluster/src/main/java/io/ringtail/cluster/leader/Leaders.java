@@ -4,11 +4,8 @@ import io.ringtail.cluster.election.Candidate;
 import io.ringtail.cluster.election.Voter;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.quorum.Quorums;
-import io.ringtail.cluster.quorum.Reachability;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.HintSink;
-import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replication.Follower;
 import io.ringtail.cluster.replication.Proposer;
 import io.ringtail.cluster.shard.ShardLoop;
@@ -17,8 +14,6 @@ import io.ringtail.cluster.stamp.StampQuery;
 import io.ringtail.cluster.submit.Submission;
 import io.ringtail.cluster.submit.SubmittedWrites;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.cluster.transport.Calls;
-import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One event loop's way to leaders, and its part in leading. It only wires. Confined to the loop. */
 public final class Leaders {
-
-    /**
-     * What the loop has of the cluster besides.
-     *
-     * @param isDown what gossip says of a member
-     */
-    public record Around(
-            Loop loop, Calls calls, Quorums quorums, ReplicaData data, Reachability reachability, HintSink hints,
-            SubmittedWrites.OtherClients otherClients, LongPredicate isDown) {}
 
     public final Leadership node;
     public final Proposer proposer;
@@ -47,13 +33,15 @@ public final class Leaders {
     private final Voter voter;
     private final List<Submission> submissions = new ArrayList<>();
 
-    public Leaders(Leadership node, Around around) {
+    /** @param isDown what gossip says of a member */
+    public Leaders(
+            Leadership node, ShardLoop at, HintSink hints, SubmittedWrites.OtherClients others, LongPredicate isDown) {
         this.node = node;
-        otherClients = around.otherClients;
-        at = new ShardLoop(node.local, around.loop, around.calls, around.quorums, around.data, around.reachability);
+        this.at = at;
+        otherClients = others;
         follower = new Follower(at, node.log);
         voter = new Voter(at, node.log);
-        proposer = new Proposer(at, node.log, follower, around.hints, around.isDown);
+        proposer = new Proposer(at, node.log, follower, hints, isDown);
         if (node.addLoop(new Candidate(at, node.log, proposer, voter))) {
             follower.fetchForLog();
         }

@@ -24,6 +24,7 @@ import io.ringtail.cluster.replica.Relay;
 import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.SlotCounts;
+import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
@@ -101,11 +102,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);
         relay = new Relay(node.selfId(), replica, calls, reachability::isReachable, options.writeTimeoutMillis(), beginTurn);
         repairs = node.antiEntropy().server(loop, beginTurn);
-        leaders = new Leaders(
-                node.leadership(),
-                new Leaders.Around(
-                        loop, calls, quorums, data, reachability, hints, this::acceptances,
-                        id -> node.liveness().isDown(id)));
+        ShardLoop at = new ShardLoop(node.leadership().local, loop, calls, quorums, data, reachability);
+        leaders = new Leaders(node.leadership(), at, hints, this::acceptances, id -> node.liveness().isDown(id));
         peers = new Peers(
                 node.selfId(), loop, quorums, node, reachability, leaders, this, node::refusal, versionGate());
         execution = Execution.onLoop(node.local(), peers);

@@ -107,7 +107,8 @@ public final class SubmittedWrites {
         submitted.goOn(false);
     }
 
-    private static @Nullable ConsistencyLevel level(String name) {
+    /** The level that a message names; null if the name is empty. */
+    public static @Nullable ConsistencyLevel level(String name) {
         try {
             return name.isEmpty() ? null : ConsistencyLevel.of(name);
         } catch (IllegalArgumentException e) {

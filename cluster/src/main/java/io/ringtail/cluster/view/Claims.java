@@ -76,15 +76,13 @@ public final class Claims implements KeyGuard {
     void begin(Ticket job) {
         writeLock.lock();
         try {
-            synchronized (this) {
-                beginLocked(job);
-            }
+            beginLocked(job);
         } finally {
             writeLock.unlock();
         }
     }
 
-    private void beginLocked(Ticket job) {
+    private synchronized void beginLocked(Ticket job) {
         if (job.standing == Standing.NONE) {
             job.modes.replaceAll((_, mode) -> mode.ofLongJob());
             job.modes.putIfAbsent(ALL_KEYS, ClaimMode.READ);

@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -13,11 +14,6 @@ import java.util.function.Predicate;
  * pages never change. Made for one run of a command; confined to its thread.
  */
 public final class ReadVersions {
-
-    /** Reads what a key holds now. */
-    public interface Reader {
-        void read(Key key, Record into);
-    }
 
     private record Version(Key key, long hlc, long actor) {}
 
@@ -44,8 +40,11 @@ public final class ReadVersions {
         }
     }
 
-    /** @param announce is told of all keys before the first one is read */
-    public boolean areUnchanged(Consumer<Key> announce, Reader reader) {
+    /**
+     * @param announce is told of all keys before the first one is read
+     * @param reader reads what a key holds now
+     */
+    public boolean areUnchanged(Consumer<Key> announce, BiConsumer<Key, Record> reader) {
         if (versions.size() <= 1 && !hasElementRecords) {
             return true;
         }
@@ -53,7 +52,7 @@ public final class ReadVersions {
         versions.forEach(version -> announce.accept(version.key));
         Record now = new Record();
         for (Version version : versions) {
-            reader.read(version.key, now);
+            reader.accept(version.key, now);
             if (now.maxHlc() != version.hlc || now.maxActor() != version.actor) {
                 return false;
             }

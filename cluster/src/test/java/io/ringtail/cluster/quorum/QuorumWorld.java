@@ -30,6 +30,7 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.Books;
 import io.ringtail.cluster.settle.SettledTimes;
+import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -379,8 +380,7 @@ public final class QuorumWorld implements AutoCloseable {
             replica = new Replica(data, this, clock, this, this, this::beginTurn);
             relay = new Relay(id, replica, calls, this::isReachable, QuorumOptions.DEFAULT.writeTimeoutMillis(), this::beginTurn);
             Leaders leaders = new Leaders(leadership,
-                    new Leaders.Around(
-                            this, calls, quorums, data, reachability, this, (_, _) -> new Acceptances(), _ -> false));
+                    new ShardLoop(leadership.local, this, calls, quorums, data, reachability), this, (_, _) -> new Acceptances(), _ -> false);
             execution = Execution.onLoop(
                     new LocalCoordinator(store, this::wallMillis, clock, each -> ring().keepsSiblings(each.bytes(), each.userKeyOffset(), each.userKeySize()), Set.of(), 128),
                     new Peers(id, this, quorums, this, reachability, leaders, new TestForwarding(), () -> null,

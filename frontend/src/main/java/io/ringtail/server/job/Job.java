@@ -357,7 +357,11 @@ public final class Job implements CurrentJob {
     }
 
     public void answerNothing() {
-        answer((caller.protocolVersion() == 3 ? "_\r\n" : "*-1\r\n").getBytes(StandardCharsets.US_ASCII));
+        answer(nothingReply(caller.protocolVersion()));
+    }
+
+    public static byte[] nothingReply(int protocolVersion) {
+        return (protocolVersion == 3 ? "_\r\n" : "*-1\r\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     public byte[] replyArray() {

@@ -125,7 +125,8 @@ class GroupedChangesTest {
         }
         LocalCoordinator node = new LocalCoordinator(data.store, () -> NOW_MILLIS, clock, _ -> false, Set.of(), 4);
         execution = Execution.alone(node, false);
-        execution.intercept(
+        MemoryStore.intercept(
+                execution,
                 MemoryStore.around(Source.class, (_, _, original) -> {
                     if (readsFail.get() && !execution.overlay.hasCommitted() && random.nextInt(12) == 0) {
                         throw Pause.LATER.restart();

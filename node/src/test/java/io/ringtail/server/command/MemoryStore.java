@@ -2,6 +2,8 @@ package io.ringtail.server.command;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
+import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.Source;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -80,5 +82,10 @@ public final class MemoryStore implements AutoCloseable {
     @Override
     public void close() throws IOException {
         store.close();
+    }
+
+    /** Puts something between commands and the store of a node alone, so that a test can inject faults there. */
+    public static void intercept(Execution execution, UnaryOperator<Source> source, UnaryOperator<Commit> commit) {
+        execution.overlay.use(source.apply(execution.overlay.source()), commit.apply(execution.overlay.commit()), true);
     }
 }

@@ -39,7 +39,8 @@ class PartOfValueTest {
                         .withSizes(32 << 20, 1 << 20, 1 << 20, 32 << 20),
                 StoreListener.NONE);
         execution = Execution.alone(new LocalCoordinator(store, System::currentTimeMillis), true);
-        execution.intercept(
+        MemoryStore.intercept(
+                execution,
                 MemoryStore.around(Source.class, this::count), MemoryStore.around(Commit.class, this::count));
         tester = new CommandTester(execution);
         assertThat(ask("SET large " + "x".repeat(VALUE_BYTES))).isEqualTo("OK");

@@ -173,7 +173,7 @@ final class HeapData implements DataSource {
 
     private Execution open(boolean mayBlock, AtomicBoolean wrote) {
         Execution execution = Execution.alone(data.node, mayBlock);
-        execution.intercept(MemoryStore.around(Source.class, (method, arguments, original) -> {
+        MemoryStore.intercept(execution, MemoryStore.around(Source.class, (method, arguments, original) -> {
             if (method.equals("read") && !coldPrefix.isEmpty() && name(arguments[0]).startsWith(coldPrefix)) {
                 if (!mayBlock) {
                     throw Pause.WORKER.restart();

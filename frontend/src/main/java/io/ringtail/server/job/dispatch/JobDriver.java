@@ -64,7 +64,7 @@ final class JobDriver {
         this.runner = runner;
         this.routes = routes;
         this.plan = routes.plan;
-        this.cutter = new PartsCutter(runner.services.table(), runner.call);
+        this.cutter = new PartsCutter(runner.call);
     }
 
     /** Runs a job that needs no route: on a node alone, or on a worker. */

@@ -13,7 +13,8 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.Message;
+import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
@@ -22,6 +23,7 @@ import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.JobStripes;
 import io.ringtail.server.job.run.MonitorFeed;
+import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.SharedSection;
@@ -34,7 +36,6 @@ import io.ringtail.server.job.transaction.TransactionRun;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.messaging.Outgoing;
 import io.ringtail.server.session.Tracker;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,9 +186,9 @@ final class Runner implements StepRunner {
             section.leave();
         }
         try {
-            UnlockedReads.begin(execution, job);
+            execution.readCheck.begin(execution.mayBlock() && readsSeveralRecords(job));
             call.run(command);
-            if (!UnlockedReads.end(execution, job)) {
+            if (!showsOneMoment(job)) {
                 return false;
             }
         } finally {
@@ -198,6 +199,48 @@ final class Runner implements StepRunner {
             publish(outgoing(job, false));
         }
         return true;
+    }
+
+    /**
+     * Sees to it that a read of several records shows one moment, although it has taken no lock. If a writer has come in
+     * between, it runs again and keeps writers out. An event loop of a cluster has
+     * {@link io.ringtail.cluster.strict.SnapshotCheck} instead.
+     *
+     * @return false if the job has to run again at once; it is restarted if later
+     */
+    private boolean showsOneMoment(Job job) {
+        if (!execution.mayBlock()) {
+            boolean isTorn = (execution.readCheck.hasMetWriter() && readsSeveralRecords(job))
+                    || execution.readCheck.hasPointerMoved();
+            if (isTorn) {
+                job.findings().lockReads();
+            }
+            return !isTorn;
+        }
+        if (!execution.readCheck.areVersionsUnchanged() || execution.readCheck.hasPointerMoved()) {
+            // Only an event loop can borrow the locks of the keys that patterns name.
+            boolean needsLoop =
+                    execution.isDistributed() && job.command().name().equals("sort_ro");
+            if (needsLoop) {
+                job.findings().lockReads();
+            } else {
+                job.findings().lockWalk();
+            }
+            throw Pause.LATER.restart();
+        }
+        return true;
+    }
+
+    /** Commands with a cursor are not among them: they promise no moment. */
+    private static boolean readsSeveralRecords(Job job) {
+        Command command = job.command();
+        NamedElements named = command.elements();
+        return job.isRead()
+                && KeyPositions.hasKeys(command)
+                && (!Plan.hasOneKey(command)
+                        || command.has(CommandFlag.WALKS)
+                        || command.has(CommandFlag.PICKS)
+                        || (named != null && named.count(job.request()) > 1));
     }
 
     /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
@@ -343,7 +386,8 @@ final class Runner implements StepRunner {
             execution.overlay.keep(Savepoint.JOB);
         }
         if (!isKept) {
-            drop(reply, mark, published);
+            context.rollBack(Savepoint.JOB, published);
+            reply.rollback(mark);
             if (error == null) {
                 return false;
             }
@@ -355,12 +399,6 @@ final class Runner implements StepRunner {
         long nanos = call.clockNanos() - startNanos;
         context.count(job, job.origin(), job.command(), job.request(), nanos, reply.mark() - mark, error);
         return true;
-    }
-
-    private void drop(ReplyWriter reply, int mark, int published) {
-        execution.overlay.rollBack(Savepoint.JOB);
-        List<Message> ignored = call.messages().takeFrom(published);
-        reply.rollback(mark);
     }
 
     /** Whether a write may have something {@link Outgoing}, for which its changes have to be staged. */

@@ -6,7 +6,6 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.NamedDatabases;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
@@ -27,12 +26,10 @@ public final class PartsCutter {
             "sorted-set", CollectionType.SORTED_SET,
             "geo", CollectionType.SORTED_SET,
             "stream", CollectionType.STREAM);
-
-    private final CommandTable table;
     private final Call call;
 
-    public PartsCutter(CommandTable table, Call call) {
-        this.table = table;
+    public PartsCutter(Call call) {
+
         this.call = call;
     }
 
@@ -47,7 +44,7 @@ public final class PartsCutter {
         }
         Parts parts = queued == null
                 ? CommandParts.of(job.command(), job.request(), database, call.databaseCount())
-                : TransactionParts.of(table, job.caller(), queued, call.databaseCount());
+                : new TransactionParts(job.caller(), queued, call.databaseCount());
         if (parts == null) {
             throw new CommandException("CROSSSLOT Keys in request don't hash to the same slot");
         }

@@ -1,12 +1,13 @@
 package io.ringtail.server.job.parts;
 
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.NamedDatabases;
+import io.ringtail.server.job.Job;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.session.Caller;
@@ -33,8 +34,7 @@ import java.util.stream.Collectors;
  * something already, the client is told so.
  */
 final class TransactionParts implements Parts {
-    private static final byte[] NULL_IN_RESP2 = PartMessages.ascii("*-1\r\n");
-    private static final byte[] NULL_IN_RESP3 = PartMessages.ascii("_\r\n");
+    private static final byte[] NULL_IN_RESP2 = Job.nothingReply(2);
     private static final byte[] HALF = PartMessages.ascii(
             "-ERR a watched key has changed, when commands on keys of other slots had been carried out: this transaction is done in part\r\n");
 
@@ -75,29 +75,22 @@ final class TransactionParts implements Parts {
     private int next;
     private byte[] reply = NULL_IN_RESP2;
 
-    private TransactionParts(List<WatchedKey> watched, int protocolVersion, int count) {
-        this.watched = watched;
-        this.protocolVersion = protocolVersion;
-        this.replies = new byte[count][];
+    TransactionParts(Caller caller, QueuedTransaction queued, int databaseCount) {
+        watched = List.copyOf(queued.watched());
+        protocolVersion = caller.protocolVersion();
+        replies = new byte[queued.count()][];
+        plan(queued, caller.database(), databaseCount);
     }
 
-    static TransactionParts of(CommandTable table, Caller caller, QueuedTransaction queued, int databaseCount) {
-        List<Request> queue = queued.transaction().queue();
-        TransactionParts parts =
-                new TransactionParts(List.copyOf(queued.watched()), caller.protocolVersion(), queue.size());
-        parts.plan(table, queue, caller.database(), databaseCount);
-        return parts;
-    }
-
-    private void plan(CommandTable table, List<Request> queue, int firstDatabase, int databaseCount) {
+    private void plan(QueuedTransaction queued, int firstDatabase, int databaseCount) {
         int database = firstDatabase;
         Map<Place, Share> open = new LinkedHashMap<>();
         Set<Integer> changed = new HashSet<>();
-        for (int i = 0; i < queue.size(); i++) {
-            Request request = queue.get(i);
-            Command command = table.require(request);
+        for (int i = 0; i < queued.count(); i++) {
+            Request request = queued.request(i);
+            Command command = queued.command(i);
             database = NamedDatabases.after(command.name(), request, database, databaseCount);
-            Set<Integer> slots = slots(command, request, database);
+            Set<Integer> slots = slots(command, request);
             if (isAlone(command, request, slots)) {
                 close(open, changed);
                 Share alone = new Share(database, true);
@@ -124,12 +117,11 @@ final class TransactionParts implements Parts {
                 : slots.size() > 1 || Preparation.elementsWanted(command, request) > 1;
     }
 
-    private static Set<Integer> slots(Command command, Request request, int database) {
+    private static Set<Integer> slots(Command command, Request request) {
         Set<Integer> slots = new LinkedHashSet<>();
-        Key key = new Key();
         KeyPositions.forEach(command, request, index -> {
             if (request.size(index) <= Key.MAX_USER_KEY_SIZE) {
-                slots.add(key.set(database, request.array(), request.offset(index), request.size(index)).slot());
+                slots.add(HashSlot.of(request.array(), request.offset(index), request.size(index)));
             }
         });
         return slots;
@@ -225,6 +217,6 @@ final class TransactionParts implements Parts {
 
     @Override
     public byte[] reply() {
-        return protocolVersion == 3 && Arrays.equals(reply, NULL_IN_RESP2) ? NULL_IN_RESP3 : reply;
+        return Arrays.equals(reply, NULL_IN_RESP2) ? Job.nothingReply(protocolVersion) : reply;
     }
 }

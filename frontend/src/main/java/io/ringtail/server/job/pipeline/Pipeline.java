@@ -412,12 +412,11 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         hasWrittenInTurn = false;
         hasWorkerAwaitedLog = false;
         ByteBuf out = replies.endTurn(turn, allocator);
-        Job job = head;
-        if (job != null && job.state() == Wait.FOR_WORKER) {
-            submit(job);
-        } else if (job != null && job.state() == Wait.BEHIND && out == null) {
+        if (state() == Wait.FOR_WORKER) {
+            submit(Objects.requireNonNull(head));
+        } else if (state() == Wait.BEHIND && out == null) {
             lookBehindSoon();
-        } else if (job != null && job.state() == Wait.BEHIND) {
+        } else if (state() == Wait.BEHIND) {
             turns.execute(this::goOnBehind);
         }
         return out;

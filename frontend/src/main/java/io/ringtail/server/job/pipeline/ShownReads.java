@@ -83,11 +83,7 @@ public final class ShownReads {
             sizes[i] = in.readVarint(size);
         }
         int begin = offset + size - in.remaining();
-        byte[][] request = new byte[arguments][];
-        for (int i = 0; i < arguments; i++) {
-            request[i] = Arrays.copyOfRange(requests.bytes(), begin + offsets[i], begin + offsets[i] + sizes[i]);
-        }
-        return Request.of(request);
+        return Request.over(Arrays.copyOfRange(requests.bytes(), begin, offset + size), offsets, sizes);
     }
 
     /** The turn has ended: these are the reads that its replies wait for. */
@@ -96,11 +92,7 @@ public final class ShownReads {
     }
 
     ReadGroup group() {
-        ReadGroup known = group;
-        if (known == null) {
-            throw new IllegalStateException("the turn of these reads goes on");
-        }
-        return known;
+        return Objects.requireNonNull(group, "the turn of these reads goes on");
     }
 
     int bytes() {

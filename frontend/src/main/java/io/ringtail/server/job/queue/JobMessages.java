@@ -3,6 +3,7 @@ package io.ringtail.server.job.queue;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.submit.SubmittedWrites;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
@@ -51,12 +52,7 @@ final class JobMessages {
     }
 
     static @Nullable ConsistencyLevel readLevel(MessageReader in) {
-        String name = in.readText(LEVEL_SIZE_MAX);
-        try {
-            return name.isEmpty() ? null : ConsistencyLevel.of(name);
-        } catch (IllegalArgumentException e) {
-            throw new MalformedMessageException(String.valueOf(e.getMessage()));
-        }
+        return SubmittedWrites.level(in.readText(LEVEL_SIZE_MAX));
     }
 
     static MessageWriter writeCaller(MessageWriter out, Job job) {

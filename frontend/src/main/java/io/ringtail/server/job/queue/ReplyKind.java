@@ -26,7 +26,7 @@ public enum ReplyKind {
         return begins(reply, "-WRONGTYPE ") ? WRONG_TYPE : OTHER_ERROR;
     }
 
-    private static boolean begins(byte[] reply, String code) {
+    public static boolean begins(byte[] reply, String code) {
         for (int i = 0; i < code.length(); i++) {
             if (i == reply.length || reply[i] != code.charAt(i)) {
                 return false;

@@ -2,12 +2,14 @@ package io.ringtail.server.job.run;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.quorum.QuorumException;
+import io.ringtail.cluster.view.Savepoint;
 import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Message;
 import io.ringtail.server.command.TypeSettings;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
@@ -80,6 +82,12 @@ public final class RunContext {
 
     public Statistics statistics() {
         return statistics;
+    }
+
+    /** Takes back the changes since a savepoint, and the messages behind the first {@code published}. */
+    public void rollBack(Savepoint savepoint, int published) {
+        call.execution().overlay.rollBack(savepoint);
+        List<Message> ignored = call.messages().takeFrom(published);
     }
 
     /** The error reply for what a handler has thrown. Logs what is not the client's own fault. */

@@ -9,7 +9,6 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.Message;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
@@ -140,8 +139,7 @@ abstract class ScriptCalls implements LoggingHost {
             call.execution().overlay.keep(Savepoint.COMMAND);
             database = call.database();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            call.execution().overlay.rollBack(Savepoint.COMMAND);
-            List<Message> ignored = call.messages().takeFrom(published);
+            here.run.rollBack(Savepoint.COMMAND, published);
             out.release();
             if (!CommandErrors.isAsInRedis(e)) {
                 throw e;

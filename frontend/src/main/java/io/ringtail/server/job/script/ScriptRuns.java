@@ -1,5 +1,6 @@
 package io.ringtail.server.job.script;
 
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.fetch.ScriptFindings;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
@@ -15,7 +16,6 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.KeyPositions;
-import io.ringtail.server.command.Message;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.QueuedTransaction;
@@ -23,7 +23,6 @@ import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
 import io.ringtail.server.script.QuickBudget;
 import io.ringtail.server.script.Scripts;
-import java.util.List;
 
 /**
  * Runs the scripts of one thread: each first as a {@link QuickScript}, and if that gives up as a
@@ -118,8 +117,7 @@ public final class ScriptRuns {
             if (e.cause() != Rerun.BACKGROUND) {
                 throw e;
             }
-            call.execution().overlay.rollBack(Savepoint.COMMAND);
-            List<Message> ignored = call.messages().takeFrom(published);
+            context.rollBack(Savepoint.COMMAND, published);
             call.reply().rollback(mark);
             return false;
         }
@@ -166,7 +164,7 @@ public final class ScriptRuns {
             ScriptFindings found = job.client().findings().scripts();
             boolean isLong = e.cause() == Pause.WORKER || e.cause() == Rerun.BACKGROUND;
             if (isLong || (e.cause() == Reroute.FETCH && found.countFetch() > FETCHES_MAX)) {
-                found.takesLong();
+                job.client().findings().note(Finding.IN_BACKGROUND);
             }
             throw isLong ? Rerun.LONG_WORK.restart() : e;
         } finally {

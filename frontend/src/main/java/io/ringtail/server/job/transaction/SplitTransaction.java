@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Kept in its job; confined to the thread that runs the job.
  */
 public final class SplitTransaction implements Parts {
-    private final List<Request> queue;
-    private final List<Command> commands;
+    private final QueuedTransaction queued;
     private final Part onData;
     private final List<byte[]> replies = new ArrayList<>();
     /** To {@link #onData}; null until it has come. */
@@ -43,14 +41,13 @@ public final class SplitTransaction implements Parts {
     private Iterator<byte[]> answers = List.<byte[]>of().iterator();
 
     private SplitTransaction(QueuedTransaction queued, int database) {
-        queue = queued.transaction().queue();
-        commands = IntStream.range(0, queued.count()).mapToObj(queued::command).toList();
+        this.queued = queued;
         List<Request> requests = new ArrayList<>();
-        for (int i = 0; i < queue.size(); i++) {
-            if (isHello(commands.get(i))) {
-                requests.add(protocolOnly(queue.get(i)));
-            } else if (!runsHere(commands.get(i))) {
-                requests.add(queue.get(i));
+        for (int i = 0; i < queued.count(); i++) {
+            if (isHello(queued.command(i))) {
+                requests.add(protocolOnly(queued.request(i)));
+            } else if (!runsHere(queued.command(i))) {
+                requests.add(queued.request(i));
             }
         }
         onData = new Part(database, true, requests, List.copyOf(queued.watched()));
@@ -117,9 +114,9 @@ public final class SplitTransaction implements Parts {
     public JobState finish(RunContext context, StepRunner runner, Job job, ReplyWriter reply) {
         Session session = Objects.requireNonNull(job.session());
         boolean isOnWorker = context.call().execution().mayBlock();
-        while (replies.size() < queue.size()) {
-            Command command = commands.get(replies.size());
-            Request request = queue.get(replies.size());
+        while (replies.size() < queued.count()) {
+            Command command = queued.command(replies.size());
+            Request request = queued.request(replies.size());
             if (!runsHere(command)) {
                 replies.add(answers.next());
                 int count = context.call().databaseCount();

@@ -224,8 +224,7 @@ public final class TransactionRun {
                     && !call.execution().overlay.hasCommitted()) {
                 throw e;
             }
-            call.execution().overlay.rollBack(Savepoint.COMMAND);
-            List<Message> ignored = call.messages().takeFrom(published);
+            context.rollBack(Savepoint.COMMAND, published);
             error = context.errorOf(command, e);
             out.rollback(mark);
             out.error(error);

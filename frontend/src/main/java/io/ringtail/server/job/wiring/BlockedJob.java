@@ -1,6 +1,7 @@
 package io.ringtail.server.job.wiring;
 
 import static io.ringtail.server.command.CommandFlag.WRITE;
+import static io.ringtail.server.job.parts.PartMessages.ascii;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.cluster.fetch.ClientState;
@@ -97,14 +98,6 @@ final class BlockedJob implements Delegates.Blocked {
         this.arrivalMillis = context.services.data().wallMillis();
     }
 
-    private static byte[] ascii(String text) {
-        return text.getBytes(US_ASCII);
-    }
-
-    private static boolean begins(byte[] reply, String text) {
-        return new String(reply, 0, Math.min(reply.length, text.length()), US_ASCII).equals(text);
-    }
-
     private boolean readsAsGroup() {
         return taking.form() == Taking.Form.READ && taking.command().has(WRITE);
     }
@@ -147,7 +140,7 @@ final class BlockedJob implements Delegates.Blocked {
         byte[][] exists = new byte[sources.length + 1][];
         Arrays.setAll(exists, i -> i == 0 ? ascii("EXISTS") : request.bytes(sources[i - 1]));
         runAside(Origin.RETRY, Request.of(exists), count -> {
-            if (begins(count, ":0\r")) {
+            if (ReplyKind.begins(count, ":0\r")) {
                 context.statistics.count(Origin.TRY, caller, taking.command(), request, lastRunNanos, false);
                 lineUp();
             } else {
@@ -179,7 +172,7 @@ final class BlockedJob implements Delegates.Blocked {
             runAside(Origin.RETRY, last, reply -> {
                 // *1 · *2 · $size · id
                 String[] lines = new String(reply, 0, Math.min(reply.length, 64), US_ASCII).split("\r\n", -1);
-                fixed[key + sources.length] = ascii(begins(reply, "*1") ? lines[3] : "0");
+                fixed[key + sources.length] = ascii(ReplyKind.begins(reply, "*1") ? lines[3] : "0");
                 lastWord = Parts.isError(reply) ? reply : lastWord;
                 if (--missing[0] == 0 && lastWord != null && Parts.isError(lastWord)) {
                     end(lastWord);
@@ -346,7 +339,7 @@ final class BlockedJob implements Delegates.Blocked {
         } else if (isWrongType && taking.form() == Taking.Form.MOVE) {
             // A source of another type is no reason to stop waiting; a destination is.
             runAside(Origin.RETRY, Request.of(ascii("TYPE"), request.bytes(1)), type -> {
-                lastWord = begins(type, "+list") ? reply : lastWord;
+                lastWord = ReplyKind.begins(type, "+list") ? reply : lastWord;
                 foundNothing();
             });
         } else if (isWrongType || Taking.isNothing(reply.length)) {
@@ -382,7 +375,7 @@ final class BlockedJob implements Delegates.Blocked {
 
     private int run(Job job, Consumer<byte[]> told) {
         long startNanos = System.nanoTime();
-        int replySize = context.internalClients.run(List.of(job), ClientState.actingFor(client.state()), told);
+        int replySize = context.internalClients.run(job, ClientState.actingFor(client.state()), told);
         lastRunNanos = System.nanoTime() - startNanos;
         return replySize;
     }
@@ -393,7 +386,7 @@ final class BlockedJob implements Delegates.Blocked {
             if (withError) {
                 context.statistics.metrics().failed(taking.command().index());
             }
-            lastWord = withError ? UNBLOCKED : ascii(client.protocolVersion() == 3 ? "_\r\n" : "*-1\r\n");
+            lastWord = withError ? UNBLOCKED : Job.nothingReply(client.protocolVersion());
         }
         goOn();
     }

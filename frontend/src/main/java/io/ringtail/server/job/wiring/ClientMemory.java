@@ -3,6 +3,7 @@ package io.ringtail.server.job.wiring;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.server.command.CommandFailure;
+import io.ringtail.server.job.pipeline.ReplyMemory;
 import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
@@ -81,6 +82,10 @@ public final class ClientMemory {
         mostFound = Long.MAX_VALUE;
         largest.connection().giveWay(budget.refusal(0));
         return true;
+    }
+
+    ReplyMemory forPipeline(@Nullable Session client) {
+        return new ReplyMemory(forReplies(client), budget);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ringtail.server.job.wiring;
 
 import io.netty.buffer.Unpooled;
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ProtocolException;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
@@ -20,15 +21,15 @@ import java.util.stream.Stream;
  * count a command only if its {@link Origin} says so. Safe for concurrent use.
  */
 public final class OwnCommands {
-    private final Pipelines pipelines;
+    private final InternalClients clients;
 
     public OwnCommands(Pipelines pipelines) {
-        this.pipelines = pipelines;
+        clients = pipelines.clients;
     }
 
     /** Of the event loop that runs the commands. */
     public Turns turns() {
-        return pipelines.context().turns();
+        return clients.loop.turns();
     }
 
     public static Request request(String... words) {
@@ -49,8 +50,7 @@ public final class OwnCommands {
 
     /** Completes on an event loop, with a reply in RESP2. It may never complete if the server stops. */
     public CompletableFuture<byte[]> run(int database, Request request) {
-        boolean hasKeys =
-                KeyPositions.hasKeys(pipelines.context().services().table().require(request));
+        boolean hasKeys = KeyPositions.hasKeys(clients.services.table().require(request));
         // CLIENT PAUSE holds up eviction, as in Redis.
         Origin origin = hasKeys ? Origin.SERVER : Origin.WATCHER;
         return run(origin, Caller.elsewhere("this node", null, database, 2), request);
@@ -59,7 +59,7 @@ public final class OwnCommands {
     /** The same for a user without a connection. The user's permission has to be checked before. */
     public CompletableFuture<byte[]> run(Origin origin, Caller caller, Request request) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        pipelines.context().turns().execute(() -> pipelines.runOwn(origin, caller, request, result::complete));
+        turns().execute(() -> clients.run(clients.job(origin, caller, request), new ClientState(), result::complete));
         return result;
     }
 }

@@ -3,12 +3,9 @@ package io.ringtail.server.job.wiring;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
-import io.ringtail.server.job.pipeline.Turns;
-import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Parts;
 import java.util.Arrays;
@@ -19,10 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the {@link Parts} of one job, each as a job of its own. Confined to the job's event loop. */
 final class PartsRun {
 
-    /** What the runs of one event loop share. */
-    record Context(Services services, Turns turns, InternalClients internalClients, Statistics statistics) {}
-
-    private final Context context;
+    private final InternalClients clients;
     private final Parts parts;
     private final Caller caller;
     private final ClientState client;
@@ -31,8 +25,13 @@ final class PartsRun {
     private byte[][] replies = {};
     private int missing;
 
-    PartsRun(Context context, Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied) {
-        this.context = context;
+    PartsRun(
+            InternalClients clients,
+            Parts parts,
+            Caller caller,
+            ClientState client,
+            Consumer<byte @Nullable []> replied) {
+        this.clients = clients;
         this.parts = parts;
         this.caller = caller;
         this.client = client;
@@ -47,7 +46,7 @@ final class PartsRun {
         }
         Thread.ofVirtual().name("parts").start(() -> {
             List<Parts.Part> next = parts.next(answered);
-            context.turns.execute(() -> run(next));
+            clients.loop.turns().execute(() -> run(next));
         });
     }
 
@@ -55,7 +54,7 @@ final class PartsRun {
         if (next.isEmpty()) {
             Request logged = parts.logged();
             if (logged != null) {
-                context.statistics.logIfSlow(caller, logged, System.nanoTime() - startNanos);
+                clients.dispatcher.statistics().logIfSlow(caller, logged, System.nanoTime() - startNanos);
             }
             replied.accept(parts.leavesWork() ? null : parts.reply());
             return;
@@ -63,7 +62,7 @@ final class PartsRun {
         replies = new byte[next.size()][];
         missing = next.size();
         // Parts that run at the same time would be heard in any order.
-        int together = context.services.messaging().mayHearCommands() ? 1 : next.size();
+        int together = clients.services.messaging().mayHearCommands() ? 1 : next.size();
         for (int i = 0; i < together; i++) {
             begin(next, i, together);
         }
@@ -73,7 +72,7 @@ final class PartsRun {
     private void begin(List<Parts.Part> all, int index, int together) {
         ClientState state = ClientState.actingFor(client);
         state.trace(parts.trace());
-        int ignored = context.internalClients.run(List.of(jobOf(all.get(index))), state, reply -> {
+        int ignored = clients.run(jobOf(all.get(index)), state, reply -> {
             replies[index] = reply;
             if (--missing == 0) {
                 goOn();
@@ -87,9 +86,9 @@ final class PartsRun {
         Origin origin = parts.logged() == null ? Origin.CLIENT : Origin.TRY;
         Caller of = caller.inDatabase(part.database());
         if (!part.transaction()) {
-            return context.internalClients.job(origin, of, part.requests().getFirst());
+            return clients.job(origin, of, part.requests().getFirst());
         }
-        CommandTable table = context.services.table();
+        CommandTable table = clients.services.table();
         return Job.of(
                 origin,
                 of,

@@ -17,7 +17,6 @@ import io.ringtail.server.job.pipeline.JobLoop;
 import io.ringtail.server.job.pipeline.Owners;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
-import io.ringtail.server.job.pipeline.ReplyMemory;
 import io.ringtail.server.job.pipeline.ShownReads;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.job.queue.ForwardedJobs;
@@ -36,7 +35,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the pipelines of one event loop, and joins them to queues, internal clients and workers. */
-public final class Pipelines implements Owners, Delegates, InternalClients {
+public final class Pipelines implements Owners, Delegates {
 
     /** What the event loop has besides. */
     public record Context(
@@ -49,12 +48,13 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
             WorkerPool workers,
             ClientMemory memory) {}
 
+    final InternalClients clients;
+
     private final Context context;
     private final Dispatcher dispatcher;
     private final JobLoop loop;
     private final LoopQueue queues;
     private final @Nullable RemoteQueues remote;
-    private final PartsRun.Context ofParts;
     private final BlockedJob.Context ofBlocked;
 
     public Pipelines(Context context, Dispatcher dispatcher) {
@@ -63,9 +63,9 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
         loop = new JobLoop(context.turns, dispatcher, this, this);
         queues = new LoopQueue(
                 context.turns, dispatcher, context.execution, context.memory.forReplies(null), context.blockedClients);
-        ofParts = new PartsRun.Context(context.services, context.turns, this, dispatcher.statistics());
+        clients = new InternalClients(context.services, loop, dispatcher, context.memory);
         ofBlocked = new BlockedJob.Context(
-                context.services, context.timers, context.blockedClients, this, queues, dispatcher.statistics());
+                context.services, context.timers, context.blockedClients, clients, queues, dispatcher.statistics());
         DataLoop links = context.links;
         remote = links == null ? null : new RemoteQueues(links, context.turns);
         if (links != null) {
@@ -75,11 +75,7 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
 
     /** The pipeline of a connection. */
     public Pipeline open(PipelineClient connection, Session session) {
-        return new Pipeline(loop, connection, session, session.state(), memoryOf(session));
-    }
-
-    private ReplyMemory memoryOf(@Nullable Session session) {
-        return new ReplyMemory(context.memory.forReplies(session), context.memory.budget());
+        return new Pipeline(loop, connection, session, session.state(), context.memory.forPipeline(session));
     }
 
     // ---- owners
@@ -120,29 +116,13 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
         dispatcher.busySlots().closed(slot);
     }
 
-    // ---- internal clients
-
-    @Override
-    public Job job(Origin origin, Caller caller, Request request) {
-        return Job.of(origin, caller, context.services.table().require(request), request, null);
-    }
-
-    @Override
-    public int run(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
-        return internalClient(jobs, client, replied).begin();
-    }
-
-    private InternalClient internalClient(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
-        return new InternalClient(loop, dispatcher.ahead(), memoryOf(null), client, jobs, replied);
-    }
-
     // ---- delegates
 
     @Override
     public void runAside(Job job, ClientState client, Consumer<byte[]> replied) {
         ClientState state = ClientState.actingFor(client);
         state.trace(client.trace());
-        beginSoon(internalClient(List.of(job), state, replied));
+        clients.runSoon(List.of(job), state, 0, replied);
     }
 
     @Override
@@ -151,20 +131,14 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
         state.readLevel(shown.readLevel());
         state.staysOnLoop(true);
         List<Job> jobs = reads.stream()
-                .map(read -> job(Origin.RETRY, shown.caller(), read))
+                .map(read -> clients.job(Origin.RETRY, shown.caller(), read))
                 .toList();
-        beginSoon(internalClient(jobs, state, replied).showingReads(shown.showingsOfRepeat()));
-    }
-
-    private void beginSoon(InternalClient client) {
-        context.turns.execute(() -> {
-            int ignored = client.begin();
-        });
+        clients.runSoon(jobs, state, shown.showingsOfRepeat(), replied);
     }
 
     @Override
     public void runParts(Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied) {
-        context.turns.execute(new PartsRun(ofParts, parts, caller, client, replied)::goOn);
+        context.turns.execute(new PartsRun(clients, parts, caller, client, replied)::goOn);
     }
 
     @Override
@@ -187,14 +161,5 @@ public final class Pipelines implements Owners, Delegates, InternalClients {
     @Override
     public void countError(Access access, byte[] reply, int offset) {
         ErrorReplies.delivered(context.services.metrics().errors, access, reply, offset);
-    }
-
-    /** Runs a command that no connection has sent. */
-    void runOwn(Origin origin, Caller caller, Request request, Consumer<byte[]> replied) {
-        int ignored = run(List.of(job(origin, caller, request)), new ClientState(), replied);
-    }
-
-    Context context() {
-        return context;
     }
 }

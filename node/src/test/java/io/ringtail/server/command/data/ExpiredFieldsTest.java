@@ -106,14 +106,13 @@ class ExpiredFieldsTest {
         long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         int[] walks = {0};
-        server.call
-                .execution()
-                .intercept(
-                        MemoryStore.around(Source.class, (method, _, original) -> {
-                            walks[0] += method.equals("members") || method.equals("countMembers") ? 1 : 0;
-                            return original.call();
-                        }),
-                        commit -> commit);
+        MemoryStore.intercept(
+                server.call.execution(),
+                MemoryStore.around(Source.class, (method, _, original) -> {
+                    walks[0] += method.equals("members") || method.equals("countMembers") ? 1 : 0;
+                    return original.call();
+                }),
+                commit -> commit);
         Map<Integer, Long> expiries = new HashMap<>();
         fill("k", 600);
         IntStream.range(0, 600).forEach(field -> expiries.put(field, store.nowMillis + 100));
