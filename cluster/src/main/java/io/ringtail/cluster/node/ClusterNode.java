@@ -84,7 +84,10 @@ public final class ClusterNode implements RingView {
     private final NodeClock clock;
     private final LocalCoordinator local;
     private final Leadership leadership;
-    private volatile @Nullable Membership membership;
+
+    /** Null until {@link #start}. */
+    volatile @Nullable Membership membership;
+
     private volatile int clusterClientPort;
     private volatile SentinelState sentinel = SentinelState.NONE;
     private final Gossiper gossiper;
@@ -135,9 +138,8 @@ public final class ClusterNode implements RingView {
         versions = new NodeVersions(this, place, gossiper, calls);
         standing = new NodeStanding(this, place.loop(), gossiper, versions);
         upkeep = new ReplicaUpkeep(this, place, gossiper, calls, versions.spoken(), none);
-        messages = new ControlMessages(
-                gossiper, calls, upkeep.transfers, place.links(), versions::followVersions, () -> membership);
-        gossiper.addListener(messages.gossipListener(this));
+        messages = new ControlMessages(this, gossiper, calls, place.links());
+        gossiper.addListener(messages);
     }
 
     private SelfReport report() {

@@ -6,40 +6,24 @@ import io.ringtail.cluster.membership.Membership;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.ring.RingView;
-import io.ringtail.cluster.transfer.Transfers;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Links;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.TransportListener;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Hands what arrives on the links of the control loop to the parts of a node. Confined to that loop.
- */
-final class ControlMessages implements TransportListener {
+/** Hands what arrives on the links of the control loop, and news of gossip, to a node. Confined to that loop. */
+final class ControlMessages implements TransportListener, GossipListener {
+    private final ClusterNode node;
     private final Gossiper gossiper;
     private final Calls calls;
-    private final Transfers transfers;
     private final Links links;
-    private final Runnable followVersions;
-    private final Supplier<@Nullable Membership> membership;
     private final MessageReader reader = new MessageReader();
 
-    ControlMessages(
-            Gossiper gossiper,
-            Calls calls,
-            Transfers transfers,
-            Links links,
-            Runnable followVersions,
-            Supplier<@Nullable Membership> membership) {
+    ControlMessages(ClusterNode node, Gossiper gossiper, Calls calls, Links links) {
+        this.node = node;
         this.gossiper = gossiper;
         this.calls = calls;
-        this.transfers = transfers;
         this.links = links;
-        this.followVersions = followVersions;
-        this.membership = membership;
     }
 
     @Override
@@ -50,13 +34,13 @@ final class ControlMessages implements TransportListener {
             return;
         }
         if (type == MessageType.TRANSFERS) {
-            transfers.request(from, reader);
+            node.transfers().request(from, reader);
             return;
         }
         if (type == MessageType.JOIN) {
-            followVersions.run();
+            node.versions().followVersions();
         }
-        Membership begun = membership.get();
+        Membership begun = node.membership;
         if (begun != null && !begun.request(from, type, reader)) {
             throw new MalformedMessageException(type + " on a control link");
         }
@@ -69,7 +53,7 @@ final class ControlMessages implements TransportListener {
 
     @Override
     public void linkUp(long memberId) {
-        Membership begun = membership.get();
+        Membership begun = node.membership;
         if (begun != null) {
             begun.linkUp(memberId);
         }
@@ -78,26 +62,22 @@ final class ControlMessages implements TransportListener {
     @Override
     public void linkDown(long memberId) {
         calls.linkDown(memberId);
-        Membership begun = membership.get();
+        Membership begun = node.membership;
         if (begun != null) {
             begun.linkDown(memberId);
         }
     }
 
-    GossipListener gossipListener(RingView node) {
-        return new GossipListener() {
-            @Override
-            public void memberDown(long memberId) {}
+    @Override
+    public void memberDown(long memberId) {}
 
-            @Override
-            public void memberUp(long memberId) {
-                links.alive(memberId);
-            }
+    @Override
+    public void memberUp(long memberId) {
+        links.alive(memberId);
+    }
 
-            @Override
-            public void epochHeard(long memberId, long epoch) {
-                node.heardOfEpoch(memberId, epoch);
-            }
-        };
+    @Override
+    public void epochHeard(long memberId, long epoch) {
+        node.heardOfEpoch(memberId, epoch);
     }
 }
