@@ -1,5 +1,6 @@
 package io.ringtail.cluster.election;
 
+import io.ringtail.cluster.election.Voter.Step;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replication.EntryListener.Fate;
 import io.ringtail.cluster.quorum.Failure;

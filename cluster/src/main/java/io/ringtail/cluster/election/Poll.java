@@ -1,10 +1,11 @@
 package io.ringtail.cluster.election;
 
+import io.ringtail.cluster.election.Voter.Step;
+import io.ringtail.cluster.election.Voter.Vote;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.cluster.replication.EntryLog;
 import io.ringtail.cluster.replication.LogEntry;
 import io.ringtail.cluster.replication.Verdict;
 import io.ringtail.cluster.shard.LocalShards;
@@ -44,10 +45,9 @@ final class Poll implements Calls.Callback {
 
     final Set<Shard> won = new LinkedHashSet<>();
 
+    private final Candidate candidate;
     private final ShardLoop at;
     private final LocalShards node;
-    private final EntryLog log;
-    private final Voter voter;
     private final Consumer<Poll> ended;
     private final Map<Long, List<Shards.Seat>> asked = new TreeMap<>();
     private final Shards shards;
@@ -66,8 +66,7 @@ final class Poll implements Calls.Callback {
     private Poll(Candidate candidate, Shards shards, int wantedCount, Consumer<Poll> ended) {
         this.shards = shards;
         this.at = candidate.at();
-        this.log = candidate.log();
-        this.voter = candidate.voter();
+        this.candidate = candidate;
         this.node = at.node;
         this.wantedCount = wantedCount;
         this.ended = ended;
@@ -104,7 +103,7 @@ final class Poll implements Calls.Callback {
                 at.later(0, () -> replied(memberId, MessageType.ELECT_REPLY, in));
             }
         };
-        voter.elect(self, 0, behindId(message.toByteArray()));
+        candidate.voter().elect(self, 0, behindId(message.toByteArray()));
         return true;
     }
 
@@ -139,10 +138,10 @@ final class Poll implements Calls.Callback {
             if (vote != Vote.REFUSED && !node.clock.isTooFarAhead(hlc)) {
                 granted.add(seat);
             }
-            hasLearnt |= log.establish(seat.shard(), in.readLong());
+            hasLearnt |= candidate.log().establish(seat.shard(), in.readLong());
         }
         if (hasLearnt) {
-            log.termsChanged();
+            candidate.log().termsChanged();
         }
         while (in.remaining() > 0) {
             boolean isCommitted = in.readBoolean();

@@ -46,7 +46,7 @@ public final class Voter {
             }
         };
         node.locked(() -> {
-            Verdict verdict = admission.admit(from.memberId(), epoch, true);
+            Verdict verdict = admission.admit(from.memberId(), epoch);
             if (verdict != Verdict.ACCEPTED) {
                 admission.send(from, MessageType.ELECT_REPLY, id, verdict);
                 return;
@@ -111,5 +111,23 @@ public final class Voter {
         if (!isTaken) {
             told.accept(false);
         }
+    }
+
+    /** A round of an election. Its ordinal is a byte of the protocol. */
+    enum Step {
+        /** Whether the replica misses the leader too. It changes nothing, so one cut link deposes nobody. */
+        PROBE,
+        /** The replica refuses lower terms from now on, and tells its clock and its entries. */
+        PROMISE,
+        /** All entries of lower terms are settled. */
+        ESTABLISH
+    }
+
+    /** What a replica says of one shard in a step of an election. Its ordinal is a byte of the protocol. */
+    enum Vote {
+        REFUSED,
+        GRANTED,
+        /** The replica may have forgotten promises and entries. Its vote counts only if all replicas grant theirs. */
+        GRANTED_WITH_AMNESIA
     }
 }

@@ -85,7 +85,8 @@ public final class Execution implements AutoCloseable {
         clusterCommit = storeCommit;
         overlay = new Overlay(
                 section, reader.residents(), node.store.spills(), node.bulkOptions(), storeSource, storeCommit);
-        context = new RunContext(node.store, store, peers, node.clock, node.keepsSiblings, reader, storeCommit, overlay);
+        context = new RunContext(
+                node.store, store, peers, node.clock, node.keepsSiblings, reader, storeCommit, overlay);
         readCheck = new ReadCheck(node, context);
         ahead = new WorkAhead(context, storeSource);
         KeyspaceRules rules = new KeyspaceRules(context);

@@ -336,8 +336,8 @@ public final class ClientState {
     }
 
     /**
-     * Whether a client's current job runs on this node, and under whose locks. The followers in a group share the placement
-     * of the first job. A job is placed once, and is unplaced again before it gets another route. Immutable.
+     * Whether a client's current job runs on this node, and under whose locks. The followers in a group share the
+     * placement of the first job. A job is placed once, and is unplaced again before it gets another route. Immutable.
      */
     private sealed interface Placement {
         Placement UNPLACED = new Unplaced();

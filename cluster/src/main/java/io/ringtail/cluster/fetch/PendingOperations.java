@@ -238,8 +238,8 @@ public final class PendingOperations {
     }
 
     /**
-     * Tokens of keys to be told from others; beyond a bound all are taken for members. Allocates nothing until there are
-     * any. Confined to one thread.
+     * Tokens of keys to be told from others; beyond a bound all are taken for members. Allocates nothing until there
+     * are any. Confined to one thread.
      */
     private static final class FewTokens {
         private static final int MAX = 1024;

@@ -151,9 +151,9 @@ final class QuorumFetches {
     }
 
     /**
-     * Fetches the record of a read from this node's own store, also from its disk, if its slot is in sync. Another replica
-     * confirms the stamp, and does not have to read its disk too. Returns false, with nothing done, if the record has to
-     * be read at a quorum.
+     * Fetches the record of a read from this node's own store, also from its disk, if its slot is in sync. Another
+     * replica confirms the stamp, and does not have to read its disk too. Returns false, with nothing done, if the
+     * record has to be read at a quorum.
      */
     private boolean readSynced(ClientState client, FetchedRecord entry) {
         Key key = entry.key;

@@ -25,7 +25,6 @@ public final class Leaders {
 
     public final Leadership node;
     public final Proposer proposer;
-
     public final ShardLoop at;
 
     private final SubmittedWrites.OtherClients otherClients;

@@ -395,7 +395,9 @@ public final class DataLoop implements TransportListener, PeerRequests {
                 .orElse(0);
     }
 
-    /** Something outside of this module that exchanges one type of message over a {@link DataLoop}'s links, on the loop. */
+    /**
+     * Something outside of this module that exchanges one type of message over a {@link DataLoop}'s links, on the loop.
+     */
     @FunctionalInterface
     public interface LinkService {
         /** A member asks. {@code body} stands behind the id, and is valid until this returns. */

@@ -50,7 +50,7 @@ final class HintWrites implements HintSender {
         return true;
     }
 
-    /** On the carrier's loop. */
+    /** On the sender's event loop. */
     private void send(long target, HintBatch batch, ReplicaSender.Lot lot) {
         List<Integer> floors = new ArrayList<>();
         List<Integer> strays = new ArrayList<>();

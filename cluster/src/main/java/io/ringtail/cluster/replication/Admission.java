@@ -19,9 +19,9 @@ public final class Admission {
         this.node = at.node;
     }
 
-    /** Whether this node can take part now. The caller holds the write lock. */
-    public Verdict admit(long memberId, long epoch, boolean writes) {
-        return admit(memberId, epoch, writes ? WriteKind.URGENT : null, 0);
+    /** Whether this node can take part now, and can write what is urgent. The caller holds the write lock. */
+    public Verdict admit(long memberId, long epoch) {
+        return admit(memberId, epoch, WriteKind.URGENT, 0);
     }
 
     /** @param kind of what has to be written; null if nothing has */

@@ -114,7 +114,7 @@ final class EntryFetch {
     private void store(Key key, Record found) {
         at.quorums.beginTurn();
         try {
-            if (new Admission(at).admit(node.selfId, node.ringView.ring().epoch(), true) == Verdict.ACCEPTED) {
+            if (new Admission(at).admit(node.selfId, node.ringView.ring().epoch()) == Verdict.ACCEPTED) {
                 at.data.apply(key, found);
                 return;
             }

@@ -112,7 +112,7 @@ public final class Follower {
         node.locked(stripesOf(proposalId, entries), () -> {
             Shards shards = node.shards();
             boolean isStored =
-                    admission.admit(from.memberId(), epoch, true) == Verdict.ACCEPTED && store(proposalId, entries, stamps, shards);
+                    admission.admit(from.memberId(), epoch) == Verdict.ACCEPTED && store(proposalId, entries, stamps, shards);
             at.afterLog(failure -> {
                 Verdict verdict = isStored && failure == null ? Verdict.ACCEPTED : Verdict.UNSTORED;
                 whenUnthrottled(() -> admission.send(from, MessageType.COMMIT_REPLY, id, verdict));

@@ -461,7 +461,7 @@ final class Proposal {
         }
 
         private void storeHere() {
-            if (shared.follower.admission.admit(node.selfId, shards.ring.epoch(), true) == Verdict.ACCEPTED) {
+            if (shared.follower.admission.admit(node.selfId, shards.ring.epoch()) == Verdict.ACCEPTED) {
                 boolean ignored = shared.follower.store(id, entries, stamps, isQuick ? null : shards);
             }
         }

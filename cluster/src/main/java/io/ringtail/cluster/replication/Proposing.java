@@ -53,8 +53,8 @@ final class Proposing {
     /**
      * Decides which replicas get a proposal with its headers as differences.
      *
-     * <p>A replica that lacks a base gets the proposal again, whole. The proposals that follow overtake that one, and may
-     * lack their bases in turn. So the replica gets whole proposals for a while, until it has caught up.
+     * <p>A replica that lacks a base gets the proposal again, whole. The proposals that follow overtake that one, and
+     * may lack their bases in turn. So the replica gets whole proposals for a while, until it has caught up.
      */
     final class Abridging {
         private static final long PAUSE_MILLIS = 100;

@@ -105,8 +105,8 @@ public final class Shard {
     }
 
     /**
-     * The terms that every write looks at, for the shards of one keyspace, by partition. They stand side by side because an
-     * object for each shard costs a cache miss for each write. Safe for concurrent use.
+     * The terms that every write looks at, for the shards of one keyspace, by partition. They stand side by side
+     * because an object for each shard costs a cache miss for each write. Safe for concurrent use.
      */
     static final class Terms {
         /** Entries of lower terms are refused. Written under the store's write lock. */

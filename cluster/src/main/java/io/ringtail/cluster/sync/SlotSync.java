@@ -198,7 +198,8 @@ public final class SlotSync {
      * <ol>
      *   <li>The follower asks the leader for its stamps. A slot that only waits for proposals needs no more.
      *   <li>Anti-entropy makes the other slots equal, in both directions.
-     *   <li>The follower asks again. If the leader still has the same base, the two had no record that the other lacked.
+     *   <li>The follower asks again. If the leader still has the same base, the two had no record that the other
+     *       lacked.
      * </ol>
      */
     private final class Comparison {

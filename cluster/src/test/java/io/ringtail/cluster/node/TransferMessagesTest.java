@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** What of a page is sent, and what is made of the answers. */
 class TransferMessagesTest {
     private final CarryingNode node = new CarryingNode();
-    private final ReplicaSender sender = new ReplicaSender(() -> node.data.leaders().at, node.loop, node.node.clock(), 1_000);
+    private final ReplicaSender sender =
+            new ReplicaSender(() -> node.data.leaders().at, node.loop, node.node.clock(), 1_000);
     private final TransferMessages messages = new TransferMessages(sender, node.node.antiEntropy()::differing);
     private final TransferPage page = PageOf.keys(node.store, "a", "b", "c", "d");
     private final List<String> told = new ArrayList<>();

@@ -373,14 +373,16 @@ public final class QuorumWorld implements AutoCloseable {
             Leadership leadership =
                     new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
             locks = leadership.local.locks;
-            data = new ReplicaData(store, times, leadership.local.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
+            data = new ReplicaData(
+                    store, times, leadership.local.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
             replica = new Replica(data, this, clock, this, this, this::beginTurn);
             relay = new Relay(id, replica, calls, this::isReachable, QuorumOptions.DEFAULT.writeTimeoutMillis(), this::beginTurn);
             Leaders leaders = new Leaders(leadership,
-                    new ShardLoop(leadership.local, this, calls, quorums, data, reachability), this, (_, _) -> new Acceptances(), _ -> false);
+                    new ShardLoop(leadership.local, this, calls, quorums, data, reachability),
+                    this, (_, _) -> new Acceptances(), _ -> false);
             execution = Execution.onLoop(
                     new LocalCoordinator(store, this::wallMillis, clock, each -> ring().keepsSiblings(each.bytes(), each.userKeyOffset(), each.userKeySize()), Set.of(), 128),
                     new Peers(id, this, quorums, this, reachability, leaders, new TestForwarding(), () -> null,

@@ -171,7 +171,8 @@ public final class LocalCluster implements AutoCloseable {
         Leadership seen = node(0).leadership();
         Key stored = new Key().set(0, key.getBytes(StandardCharsets.UTF_8));
         AtomicReference<Claim> claim = new AtomicReference<>();
-        await("a leader of " + key, () -> claim.updateAndGet(_ -> seen.routes().of(seen.local.shards().of(stored))) != null);
+        await("a leader of " + key,
+                () -> claim.updateAndGet(_ -> seen.routes().of(seen.local.shards().of(stored))) != null);
         return IntStream.range(0, servers.size()).filter(i -> node(i).selfId() == claim.get().memberId())
                 .findFirst().orElseThrow();
     }

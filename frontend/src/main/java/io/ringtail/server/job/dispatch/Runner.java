@@ -202,9 +202,9 @@ final class Runner implements StepRunner {
     }
 
     /**
-     * Sees to it that a read of several records shows one moment, although it has taken no lock. If a writer has come in
-     * between, it runs again and keeps writers out. An event loop of a cluster has
-     * {@link io.ringtail.cluster.strict.SnapshotCheck} instead.
+     * Sees to it that a read of several records shows one moment, although it has taken no lock. If a writer has come
+     * in between, it runs again and keeps writers out. An event loop of a cluster has {@link
+     * io.ringtail.cluster.strict.SnapshotCheck} instead.
      *
      * @return false if the job has to run again at once; it is restarted if later
      */

@@ -15,7 +15,8 @@ import io.ringtail.server.session.Transaction;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** The replies of one pipeline in the order in which they go out: those of earlier turns that still wait, and then those
+/**
+ * The replies of one pipeline in the order in which they go out: those of earlier turns that still wait, and then those
  * of this turn. {@code CLIENT REPLY} may drop them, their errors are counted, and reads that no replica has confirmed
  * are repeated. Confined to the event loop; a worker that runs a job has the writer meanwhile.
  */

@@ -132,8 +132,8 @@ final class Lanes {
     /**
      * The jobs of one pipeline for one slot, from when they leave the pipeline until they are answered.
      *
-     * <p>Invariant: at most one batch is under way, and it has the first jobs of the lane. So jobs that an owner hands back
-     * are sent again before any later job, and no job overtakes another.
+     * <p>Invariant: at most one batch is under way, and it has the first jobs of the lane. So jobs that an owner hands
+     * back are sent again before any later job, and no job overtakes another.
      */
     private final class Lane {
 

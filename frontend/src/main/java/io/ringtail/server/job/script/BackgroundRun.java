@@ -23,7 +23,8 @@ import io.ringtail.server.script.ScriptScheduler;
 import io.ringtail.server.script.ScriptThreads;
 import org.jspecify.annotations.Nullable;
 
-/** Work that runs on a script thread while its job is {@linkplain Suspension suspended}. {@code SCRIPT KILL} and the end
+/**
+ * Work that runs on a script thread while its job is {@linkplain Suspension suspended}. {@code SCRIPT KILL} and the end
  * of the job abort it.
  *
  * <p>The work is a long script, or a command under locks that is too long for an event loop: one that stores or removes

@@ -179,8 +179,8 @@ public final class ScriptRuns {
     }
 
     /**
-     * A script that runs in the exclusive section, as any command does. It gives up when it takes long or would wait for
-     * the disk, and then starts again as a {@link LongScript}.
+     * A script that runs in the exclusive section, as any command does. It gives up when it takes long or would wait
+     * for the disk, and then starts again as a {@link LongScript}.
      */
     private final class QuickScript extends ScriptCalls {
         private static final long STEPS_MAX = 100_000;

@@ -66,8 +66,8 @@ final class InternalClients {
     }
 
     /**
-     * Takes the place of a connection for jobs that have none: parts, repeated reads, the tries of a waiting client, and
-     * what the server runs by itself. It hands over all replies when a client would have got them.
+     * Takes the place of a connection for jobs that have none: parts, repeated reads, the tries of a waiting client,
+     * and what the server runs by itself. It hands over all replies when a client would have got them.
      */
     private final class InternalClient implements PipelineClient, TurnMember {
         private final Pipeline pipeline;
