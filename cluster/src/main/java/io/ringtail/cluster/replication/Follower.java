@@ -111,8 +111,8 @@ public final class Follower {
         List<LogEntry> entries = LogEntry.allOf(held.body);
         node.locked(stripesOf(proposalId, entries), () -> {
             Shards shards = node.shards();
-            boolean isStored =
-                    admission.admit(from.memberId(), epoch) == Verdict.ACCEPTED && store(proposalId, entries, stamps, shards);
+            boolean isStored = admission.admit(from.memberId(), epoch) == Verdict.ACCEPTED
+                    && store(proposalId, entries, stamps, shards);
             at.afterLog(failure -> {
                 Verdict verdict = isStored && failure == null ? Verdict.ACCEPTED : Verdict.UNSTORED;
                 whenUnthrottled(() -> admission.send(from, MessageType.COMMIT_REPLY, id, verdict));

@@ -19,7 +19,8 @@ public final class Restart extends RuntimeException {
         this.cause = cause;
     }
 
-    public static Restart at(Obstacle obstacle) {
+    /** For an {@link Obstacle}. The other causes have their instances. */
+    public static Restart at(Cause obstacle) {
         return new Restart(obstacle);
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartMessages {
     private PartMessages() {}
 
-    public static byte[] ascii(String text) {
+    static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 

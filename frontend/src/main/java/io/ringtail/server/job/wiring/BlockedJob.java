@@ -1,7 +1,6 @@
 package io.ringtail.server.job.wiring;
 
 import static io.ringtail.server.command.CommandFlag.WRITE;
-import static io.ringtail.server.job.parts.PartMessages.ascii;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.cluster.fetch.ClientState;
@@ -96,6 +95,10 @@ final class BlockedJob implements Delegates.Blocked {
         this.replied = replied;
         this.sources = taking.sources(request);
         this.arrivalMillis = context.services.data().wallMillis();
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(US_ASCII);
     }
 
     private boolean readsAsGroup() {
