@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,11 +21,8 @@ final class SourceTreeTest {
 
     private static final int FILE_LINES_MAX = 500;
 
-    /** These are newer than the checks, and a few lines too long. They may not grow. */
-    private static final Map<String, Integer> LONGER_FILES = Map.of("Overlay.java", 526, "Pipeline.java", 524);
-
     /** Lower this number when a file leaves the list. Never raise it. */
-    private static final int OLDER_FILE_COUNT = 1435;
+    private static final int OLDER_FILE_COUNT = 1422;
 
     static List<String> modules() throws IOException {
         return Pattern.compile("<module>(.+)</module>")
@@ -64,8 +60,7 @@ final class SourceTreeTest {
             int lines = lineCount(file);
             total += lines;
             if (!older.contains(file.toString())) {
-                int linesMax = LONGER_FILES.getOrDefault(file.getFileName().toString(), FILE_LINES_MAX);
-                assertThat(lines).as("lines of %s", file).isLessThanOrEqualTo(linesMax);
+                assertThat(lines).as("lines of %s", file).isLessThanOrEqualTo(FILE_LINES_MAX);
             }
         }
         assertThat(total).as("lines of the main code of %s", module).isLessThanOrEqualTo(MODULE_LINES_MAX);

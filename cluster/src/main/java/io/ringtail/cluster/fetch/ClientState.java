@@ -79,11 +79,12 @@ public final class ClientState {
 
     /** @param level to read at; null is the client's */
     public void lead(boolean locksAllSlots, @Nullable ConsistencyLevel level) {
-        placement = placement.led(locksAllSlots, level);
+        placement = locksAllSlots || level != null ? new Placement.Led(locksAllSlots, level) : Placement.LED;
     }
 
+    /** The job's records are being asked for. */
     void place() {
-        placement = placement.fetching();
+        placement = isLed() ? placement : Placement.UNLED;
     }
 
     void unplace() {
@@ -332,5 +333,29 @@ public final class ClientState {
         if (trace != null) {
             trace.note(memberId, step, why);
         }
+    }
+
+    /**
+     * Whether a client's current job runs on this node, and under whose locks. The followers in a group share the
+     * placement of the first job. A job is placed once, and is unplaced again before it gets another route. Immutable.
+     */
+    private sealed interface Placement {
+        Placement UNPLACED = new Unplaced();
+        Placement UNLED = new Unled();
+        Placement LED = new Led(false, null);
+
+        /** The job has no route. It may show what this node holds, or write without a read. */
+        record Unplaced() implements Placement {}
+
+        /** The job's records have been asked for at a quorum. Its writes go to the replicas one by one. */
+        record Unled() implements Placement {}
+
+        /**
+         * The job runs under locks that leaders have granted, and ends with an entry.
+         *
+         * @param clears whether it has the locks of all slots
+         * @param readLevel null is the client's
+         */
+        record Led(boolean clears, @Nullable ConsistencyLevel readLevel) implements Placement {}
     }
 }

@@ -4,6 +4,7 @@ import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,8 +113,7 @@ public final class PendingOperations {
      */
     public boolean hasWrites() {
         dropSettled();
-        WriteGroup current = group;
-        return !earlier.isEmpty() || (current != null && !current.isDone());
+        return !earlier.isEmpty() || (group != null && !group.isDone());
     }
 
     /**
@@ -149,18 +149,15 @@ public final class PendingOperations {
     }
 
     public ReadGroup reads() {
-        ReadGroup known = reads;
-        if (known == null) {
-            known = ReadGroup.ofClient();
-            reads = known;
+        if (reads == null) {
+            reads = ReadGroup.ofClient();
         }
-        return known;
+        return reads;
     }
 
     /** How many reads of this turn have been answered with what this node holds. */
     public int shownInTurn() {
-        ReadGroup known = reads;
-        return known == null ? 0 : known.count();
+        return reads == null ? 0 : reads.count();
     }
 
     /** Takes the group of reads that the turn's replies have to wait for; null when there are none under way. */
@@ -181,8 +178,7 @@ public final class PendingOperations {
     /** Whether replies to reads of this client may yet have to be made anew. */
     public boolean hasReads() {
         dropSettledReads();
-        ReadGroup current = reads;
-        return !shown.isEmpty() || (current != null && !current.isCancelled());
+        return !shown.isEmpty() || (reads != null && !reads.isCancelled());
     }
 
     private void dropSettledReads() {
@@ -197,9 +193,8 @@ public final class PendingOperations {
      * are not told of.
      */
     public void unshow(int first) {
-        ReadGroup current = reads;
-        if (current != null) {
-            current.cancel(first);
+        if (reads != null) {
+            reads.cancel(first);
         }
     }
 
@@ -215,9 +210,8 @@ public final class PendingOperations {
                 each.doubtAlso(group);
             }
         }
-        ReadGroup current = reads;
-        if (current != null) {
-            current.doubtAlso(group);
+        if (reads != null) {
+            reads.doubtAlso(group);
         }
     }
 
@@ -225,11 +219,10 @@ public final class PendingOperations {
      * Whether such a read is of this key, or of one with its token; it may be, when there are too many to look through.
      */
     public boolean hasRead(Key key) {
-        ReadGroup current = reads;
         int looked = 0;
-        if (current != null) {
-            looked = current.count();
-            if (looked > MAX_LOOKED_THROUGH || current.has(key.token())) {
+        if (reads != null) {
+            looked = reads.count();
+            if (looked > MAX_LOOKED_THROUGH || reads.has(key.token())) {
                 return true;
             }
         }
@@ -242,5 +235,46 @@ public final class PendingOperations {
             }
         }
         return false;
+    }
+
+    /**
+     * Tokens of keys to be told from others; beyond a bound all are taken for members. Allocates nothing until there
+     * are any. Confined to one thread.
+     */
+    private static final class FewTokens {
+        private static final int MAX = 1024;
+
+        private long[] tokens = new long[0];
+        private int count;
+
+        void add(long token) {
+            if (count < MAX) {
+                if (count == tokens.length) {
+                    tokens = Arrays.copyOf(tokens, Math.max(8, 2 * count));
+                }
+                tokens[count++] = token;
+            }
+        }
+
+        boolean isEmpty() {
+            return count == 0;
+        }
+
+        /** Whether {@code token} is among them; true for any when they have become too many. */
+        boolean mayHave(long token) {
+            if (count == MAX) {
+                return true;
+            }
+            for (int i = 0; i < count; i++) {
+                if (tokens[i] == token) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        void clear() {
+            count = 0;
+        }
     }
 }

@@ -3,19 +3,19 @@ package io.ringtail.cluster.strict;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetched;
 import io.ringtail.cluster.fetch.HeldLocks;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrants;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leaders;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
-import io.ringtail.cluster.replication.ChunkUpload;
 import io.ringtail.cluster.replication.Chunks;
 import io.ringtail.cluster.replication.Draft;
 import io.ringtail.cluster.replication.EntryListener;
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
@@ -56,13 +56,12 @@ public final class EntryCommit implements ChangeSink {
     /** The largest entry is this part of the clients' memory, and no larger than a link takes beside other messages. */
     private static final int BUDGET_SHARE = 16;
 
-    private static final byte[] NO_NAME = {};
     private static final int ENTRY_BYTES_MAX = 16 << 20;
 
     private final RunContext context;
     private final Peers peers;
     private final Leaders leaders;
-    private final Leadership leadership;
+    private final LocalShards local;
     private final Quorums quorums;
 
     private @Nullable Draft draft;
@@ -79,14 +78,11 @@ public final class EntryCommit implements ChangeSink {
     /** Null while changes go to the {@link #draft}. */
     private @Nullable Chunks chunks;
 
-    /** Of the changes that go to the chunks: a key whose replicas can keep them. */
-    private @Nullable Key chunksKey;
-
     public EntryCommit(RunContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
         this.leaders = peers.leaders();
-        this.leadership = leaders.node;
+        this.local = leaders.at.node;
         this.quorums = peers.quorums();
     }
 
@@ -98,12 +94,12 @@ public final class EntryCommit implements ChangeSink {
      */
     public void lead(List<Key> keys, boolean clears, boolean writes) {
         ClientState client = context.client();
-        Shards shards = leadership.shards();
+        Shards shards = local.shards();
         ConsistencyLevel readLevel = null;
         for (int i = 0; i < keys.size(); i++) {
             Key key = keys.get(i);
             boolean isOfKey = shards.isStrict(key, writes ? client.writeLevel() : client.readLevel(), writes);
-            if (client.findings().isBlind() && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
+            if (client.findings().has(Finding.BLIND) && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
                 // Its versions have to be above those of writes that went past the leader.
                 readLevel = shards.level(key, client.writeLevel(), true);
                 client.fetched.want(ValuePart.NONE);
@@ -152,7 +148,7 @@ public final class EntryCommit implements ChangeSink {
         EntryEnding ending = new EntryEnding(leaders, client);
         if (ending.isOver()) {
             if (ending.borrowed != null) {
-                leaders.askForPromisedTerms(ending.borrowed.shardsOfEndedTerms());
+                leaders.at.askForPromisedTerms(ending.borrowed.shardsOfEndedTerms());
             }
             throw Pause.LATER.restart();
         }
@@ -174,7 +170,7 @@ public final class EntryCommit implements ChangeSink {
         int ofLastSlot = changes.count() - (ending.passed.isEmpty() ? 0 : passedChanges);
         boolean areMany = (isLarge ? changes.count() : ofLastSlot) > (isLarge ? 1 : quorums.entryChangesMax());
         if (spill != null || (areMany && peers.takeChunks())) {
-            commitInChunks(overlay, ending, new Chunks(quorums.memory(), spill));
+            commitInChunks(overlay, ending, new Chunks(leaders.at, client.writeKind(), spill));
             return;
         }
         if (isLarge) {
@@ -205,8 +201,7 @@ public final class EntryCommit implements ChangeSink {
         HeldLocks.Led last = context.client().locks.led();
         laterSlots =
                 Stream.concat(ending.passed.stream(), Stream.of(last)).toList().iterator();
-        Draft entries =
-                leaders.proposer.draft(leadership.shards(), context.client().writeLevel());
+        Draft entries = leaders.proposer.draft(local.shards(), context.client().writeLevel());
         draftedSlot = laterSlots.next();
         entries.fence(draftedSlot.shard(), draftedSlot.term());
         return entries;
@@ -223,41 +218,25 @@ public final class EntryCommit implements ChangeSink {
         ClientState client = context.client();
         ConsistencyLevel level = client.writeLevel();
         chunks = all;
+        boolean isUploading = false;
         ending.group.began();
         try {
             overlay.changes().commit(this);
-            all.seal();
-            ChunkUpload upload = new ChunkUpload(
-                    leaders.at,
-                    all,
-                    Objects.requireNonNullElse(chunksKey, new Key().set(0, NO_NAME)),
-                    client.writeKind());
-            ending.upload = upload;
-            // No replica knows of these versions before the proposal, so the books have to stay open for them.
-            ending.clock = context.store.stoppedClocks().stop(upload::oldestMillis, false);
-            upload.begin(
+            ending.chunks = all;
+            all.upload(
                     () -> ending.propose(
-                            upload.nameIn(ending.fence(leaders.proposer.lastingDraft(leadership.shards(), level)))),
+                            all.nameIn(ending.fence(leaders.proposer.lastingDraft(local.shards(), level)))),
                     failure -> ending.ended(EntryListener.Fate.VOID, failure));
+            isUploading = true;
             overlay.noteCommitted();
             ending.takeLocks(client.locks);
         } finally {
-            if (ending.upload == null) {
-                all.close();
+            if (!isUploading) {
+                all.end(false);
             }
             chunks = null;
-            chunksKey = null;
             ending.group.ended();
         }
-    }
-
-    private Chunks chunksFor(Chunks open, Key key) {
-        if (chunksKey == null
-                || (leadership.shards().isStrict(key, null, true)
-                        && !leadership.shards().isStrict(chunksKey, null, true))) {
-            chunksKey = new Key().set(key.database(), key.userKey());
-        }
-        return open;
     }
 
     private void writeDirectly(ClientState client, Overlay overlay, EntryEnding ending) {
@@ -287,7 +266,7 @@ public final class EntryCommit implements ChangeSink {
         }
         if (!client.fetched.expired.isEmpty() && context.clock.refusal() == null) {
             deleteExpired(client);
-        } else if (!leadership.has(Flaw.UNCHANGED_UNCONFIRMED)) {
+        } else if (!local.has(Flaw.UNCHANGED_UNCONFIRMED)) {
             EntryEnding ending = new EntryEnding(leaders, client);
             ending.propose(ending.draft(null));
             ending.takeLocks(client.locks);
@@ -323,7 +302,7 @@ public final class EntryCommit implements ChangeSink {
             return entry;
         }
         HeldLocks locks = context.client().locks;
-        Shard shard = leadership.shards().of(key);
+        Shard shard = local.shards().of(key);
         LockGrants borrowed = locks.borrowed();
         if (draftedSlot != null) {
             entry.stamp(new StampSource.Own(slot, draftedSlot.term(), draftedSlot.currentBase()));
@@ -346,7 +325,7 @@ public final class EntryCommit implements ChangeSink {
                 entry.needsMerge();
             }
         } else {
-            chunksFor(chunks, key).write(key, record);
+            chunks.write(key, record);
         }
         client.pending.wrote(key, false, false);
     }
@@ -356,7 +335,7 @@ public final class EntryCommit implements ChangeSink {
         if (chunks == null) {
             stamped(key).patch(key, patch);
         } else {
-            chunksFor(chunks, key).patch(key, patch);
+            chunks.patch(key, patch);
         }
         context.client().pending.wrote(key, false, false);
     }

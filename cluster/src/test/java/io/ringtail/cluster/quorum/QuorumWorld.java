@@ -31,6 +31,7 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.Books;
 import io.ringtail.cluster.settle.SettledTimes;
+import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -338,7 +339,7 @@ public final class QuorumWorld implements AutoCloseable {
         /**
          * Members asked who has what was written, {@code "2 copies"} or {@code "2 sync"}, to be answered by the test.
          */
-        public final Map<String, PeerRequests.CopiesListener> asked = new TreeMap<>();
+        public final Map<String, Consumer<PeerRequests.@Nullable Answer>> asked = new TreeMap<>();
 
         /**
          * Where hints are kept instead of in {@link #hints}, synced when the test says so; null until
@@ -372,16 +373,17 @@ public final class QuorumWorld implements AutoCloseable {
             calls = new Calls(this, this);
             Leadership leadership =
                     new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
-            locks = leadership.locks;
-            data = new ReplicaData(store, times, leadership.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
+            locks = leadership.local.locks;
+            data = new ReplicaData(
+                    store, times, leadership.local.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
             replica = new Replica(data, this, clock, this, MemoryBudget.UNLIMITED, this, this::beginTurn);
             relay = new Relay(id, replica, calls, this::isReachable, QuorumOptions.DEFAULT.writeTimeoutMillis(), this::beginTurn);
             Leaders leaders = new Leaders(leadership,
-                    new Leaders.Around(
-                            this, calls, quorums, data, reachability, this, (_, _) -> new Acceptances(), _ -> false));
+                    new ShardLoop(leadership.local, this, calls, quorums, data, reachability),
+                    this, (_, _) -> new Acceptances(), _ -> false);
             execution = Execution.onLoop(
                     new LocalCoordinator(store, this::wallMillis, clock, each -> ring().keepsSiblings(each.bytes(), each.userKeyOffset(), each.userKeySize()), Set.of(), 128),
                     new Peers(id, this, quorums, this, reachability, leaders, new TestForwarding(), () -> null,
@@ -418,8 +420,8 @@ public final class QuorumWorld implements AutoCloseable {
             }
 
             @Override
-            public void ask(long member, long client, boolean sync, CopiesListener listener) {
-                asked.put(member + (sync ? " sync" : " copies"), listener);
+            public void ask(long member, Question question, Consumer<@Nullable Answer> listener) {
+                asked.put(member + (question.sync() ? " sync" : " copies"), listener);
             }
         }
 

@@ -321,6 +321,13 @@ public final class Job implements CurrentJob {
         return parts;
     }
 
+    /** If the job is its client's transaction, what the client sends next is not queued. */
+    public void endTransaction() {
+        if (session != null && queued != null) {
+            session.endTransaction();
+        }
+    }
+
     /** From now on the job is the same wherever it runs: it knows no session. */
     public void leavePipeline() {
         require(state instanceof ForOwner, "leave its pipeline");
@@ -350,7 +357,11 @@ public final class Job implements CurrentJob {
     }
 
     public void answerNothing() {
-        answer((caller.protocolVersion() == 3 ? "_\r\n" : "*-1\r\n").getBytes(StandardCharsets.US_ASCII));
+        answer(nothingReply(caller.protocolVersion()));
+    }
+
+    public static byte[] nothingReply(int protocolVersion) {
+        return (protocolVersion == 3 ? "_\r\n" : "*-1\r\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     public byte[] replyArray() {

@@ -1,6 +1,7 @@
 package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.Obstacle;
 import io.ringtail.cluster.view.Pause;
@@ -12,7 +13,8 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.Message;
+import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
@@ -21,19 +23,19 @@ import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.JobStripes;
 import io.ringtail.server.job.run.MonitorFeed;
+import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.SharedSection;
 import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.job.run.TrackedReads;
-import io.ringtail.server.job.script.BackgroundCommand;
+import io.ringtail.server.job.script.BackgroundRun;
 import io.ringtail.server.job.script.ScriptRuns;
 import io.ringtail.server.job.transaction.StepRunner;
 import io.ringtail.server.job.transaction.TransactionRun;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.messaging.Outgoing;
 import io.ringtail.server.session.Tracker;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +92,7 @@ final class Runner implements StepRunner {
             if (e.cause() == Pause.WORKER) {
                 services.metrics().coldReads.increment();
             }
-            if (e.cause() instanceof Restart.InLine(Obstacle obstacle)) {
+            if (e.cause() instanceof Obstacle obstacle) {
                 execution.claimant().met(obstacle);
             }
             return e.cause();
@@ -137,7 +139,7 @@ final class Runner implements StepRunner {
             if (e.cause() != Rerun.STRIPES) {
                 throw e;
             }
-            job.findings().needAllStripes();
+            job.findings().note(Finding.NEEDS_ALL_STRIPES);
             return false;
         }
     }
@@ -162,7 +164,7 @@ final class Runner implements StepRunner {
                 && !isLocked
                 && command.has(CommandFlag.READS_FIRST)
                 && !execution.mayBlock()
-                && !job.findings().isInBackground()
+                && !job.findings().has(Finding.IN_BACKGROUND)
                 && job.tracker() == null
                 && !isListenedTo();
         if (!isPlain) {
@@ -184,9 +186,9 @@ final class Runner implements StepRunner {
             section.leave();
         }
         try {
-            UnlockedReads.begin(execution, job);
+            execution.readCheck.begin(execution.mayBlock() && readsSeveralRecords(job));
             call.run(command);
-            if (!UnlockedReads.end(execution, job)) {
+            if (!showsOneMoment(job)) {
                 return false;
             }
         } finally {
@@ -197,6 +199,48 @@ final class Runner implements StepRunner {
             publish(outgoing(job, false));
         }
         return true;
+    }
+
+    /**
+     * Sees to it that a read of several records shows one moment, although it has taken no lock. If a writer has come
+     * in between, it runs again and keeps writers out. An event loop of a cluster has {@link
+     * io.ringtail.cluster.strict.SnapshotCheck} instead.
+     *
+     * @return false if the job has to run again at once; it is restarted if later
+     */
+    private boolean showsOneMoment(Job job) {
+        if (!execution.mayBlock()) {
+            boolean isTorn = (execution.readCheck.hasMetWriter() && readsSeveralRecords(job))
+                    || execution.readCheck.hasPointerMoved();
+            if (isTorn) {
+                job.findings().lockReads();
+            }
+            return !isTorn;
+        }
+        if (!execution.readCheck.areVersionsUnchanged() || execution.readCheck.hasPointerMoved()) {
+            // Only an event loop can borrow the locks of the keys that patterns name.
+            boolean needsLoop =
+                    execution.isDistributed() && job.command().name().equals("sort_ro");
+            if (needsLoop) {
+                job.findings().lockReads();
+            } else {
+                job.findings().lockWalk();
+            }
+            throw Pause.LATER.restart();
+        }
+        return true;
+    }
+
+    /** Commands with a cursor are not among them: they promise no moment. */
+    private static boolean readsSeveralRecords(Job job) {
+        Command command = job.command();
+        NamedElements named = command.elements();
+        return job.isRead()
+                && KeyPositions.hasKeys(command)
+                && (!Plan.hasOneKey(command)
+                        || command.has(CommandFlag.WALKS)
+                        || command.has(CommandFlag.PICKS)
+                        || (named != null && named.count(job.request()) > 1));
     }
 
     /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
@@ -212,7 +256,7 @@ final class Runner implements StepRunner {
             if (e.cause() != Rerun.BACKGROUND) {
                 throw e;
             }
-            job.findings().goToBackground();
+            job.findings().note(Finding.IN_BACKGROUND);
             return false;
         } finally {
             if (section.endJob()) {
@@ -285,7 +329,7 @@ final class Runner implements StepRunner {
         if (transaction != null) {
             transaction.stage();
         } else if (job.findings().walksUnderLocks()) {
-            BackgroundCommand.step(context, job, job.command());
+            BackgroundRun.runCommand(context, job, job.command());
         } else {
             scripts.handle(job, job.command());
         }
@@ -293,7 +337,7 @@ final class Runner implements StepRunner {
     }
 
     private void stage(Followers followers) {
-        execution.keep(Savepoint.JOB);
+        execution.overlay.keep(Savepoint.JOB);
         call.startClock();
         long startNanos = call.clockNanos();
         followers.stage();
@@ -305,7 +349,7 @@ final class Runner implements StepRunner {
         execution.commit();
         Tracker tracker = job.tracker();
         if (tracker != null) {
-            execution.saveTrees();
+            execution.overlay.saveDeferred();
         }
         publish(outgoing);
         QueuedTransaction queued = job.queued();
@@ -333,16 +377,17 @@ final class Runner implements StepRunner {
                 scripts.beginJob(job);
             }
             stage(job, transaction);
-            isKept = execution.stagedBytes() <= stagedBytesMax;
+            isKept = execution.overlay.encodedBytes() <= stagedBytesMax;
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // Whatever else has happened, the job meets it again as the first of the next group.
             error = CommandErrors.isAsInRedis(e) ? context.errorOf(job.command(), e) : null;
         }
         if (isKept || execution.has(Flaw.FAILED_JOB_KEPT)) {
-            execution.keep(Savepoint.JOB);
+            execution.overlay.keep(Savepoint.JOB);
         }
         if (!isKept) {
-            drop(reply, mark, published);
+            context.rollBack(Savepoint.JOB, published);
+            reply.rollback(mark);
             if (error == null) {
                 return false;
             }
@@ -354,12 +399,6 @@ final class Runner implements StepRunner {
         long nanos = call.clockNanos() - startNanos;
         context.count(job, job.origin(), job.command(), job.request(), nanos, reply.mark() - mark, error);
         return true;
-    }
-
-    private void drop(ReplyWriter reply, int mark, int published) {
-        execution.rollBack(Savepoint.JOB);
-        List<Message> ignored = call.messages().takeFrom(published);
-        reply.rollback(mark);
     }
 
     /** Whether a write may have something {@link Outgoing}, for which its changes have to be staged. */

@@ -1,5 +1,6 @@
 package io.ringtail.server.job.script;
 
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.fetch.ScriptFindings;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
@@ -15,7 +16,6 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.KeyPositions;
-import io.ringtail.server.command.Message;
 import io.ringtail.server.command.StagedMessages;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.QueuedTransaction;
@@ -23,7 +23,6 @@ import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
 import io.ringtail.server.script.QuickBudget;
 import io.ringtail.server.script.Scripts;
-import java.util.List;
 
 /**
  * Runs the scripts of one thread: each first as a {@link QuickScript}, and if that gives up as a
@@ -102,8 +101,8 @@ public final class ScriptRuns {
     public void handle(Job job, Command command) {
         if (command.has(CommandFlag.SCRIPT)) {
             run(job, command);
-        } else if (BackgroundCommand.hasLeft(job) || !runHere(command)) {
-            BackgroundCommand.step(context, job, command);
+        } else if (BackgroundRun.hasCommand(job) || !runHere(command)) {
+            BackgroundRun.runCommand(context, job, command);
         }
     }
 
@@ -118,8 +117,7 @@ public final class ScriptRuns {
             if (e.cause() != Rerun.BACKGROUND) {
                 throw e;
             }
-            call.execution().rollBack(Savepoint.COMMAND);
-            List<Message> ignored = call.messages().takeFrom(published);
+            context.rollBack(Savepoint.COMMAND, published);
             call.reply().rollback(mark);
             return false;
         }
@@ -129,7 +127,7 @@ public final class ScriptRuns {
         Suspension suspension = job.client().suspension();
         runsInAttempt++;
         ScriptCalls script = suspension == null
-                ? new QuickScript(here, job, command, invocation(command), quickBudget, runsInAttempt)
+                ? new QuickScript(job, command, invocation(command))
                 : suspension.part(
                         LongScript.class, () -> new LongScript(here, job, command, invocation(command), suspension));
         try {
@@ -166,7 +164,7 @@ public final class ScriptRuns {
             ScriptFindings found = job.client().findings().scripts();
             boolean isLong = e.cause() == Pause.WORKER || e.cause() == Rerun.BACKGROUND;
             if (isLong || (e.cause() == Reroute.FETCH && found.countFetch() > FETCHES_MAX)) {
-                found.takesLong();
+                job.client().findings().note(Finding.IN_BACKGROUND);
             }
             throw isLong ? Rerun.LONG_WORK.restart() : e;
         } finally {
@@ -177,6 +175,42 @@ public final class ScriptRuns {
     private void announce(ScriptCalls script) {
         if (script.invocation.isNew()) {
             scripts.replyWhenAnnounced(call);
+        }
+    }
+
+    /**
+     * A script that runs in the exclusive section, as any command does. It gives up when it takes long or would wait
+     * for the disk, and then starts again as a {@link LongScript}.
+     */
+    private final class QuickScript extends ScriptCalls {
+        private static final long STEPS_MAX = 100_000;
+
+        QuickScript(Job job, Command command, Invocation invocation) {
+            super(here, job, command, invocation, call.request());
+        }
+
+        @Override
+        byte[] carryOut(Command command, Request called, int protocolVersion) {
+            quickBudget.countCommand();
+            giveUpIf(command.has(CommandFlag.WORKER) || quickBudget.isSpent(here.call.clockNanos()));
+            return stage(here, command, called, protocolVersion);
+        }
+
+        @Override
+        public void progress(long steps) {
+            giveUpIf(steps > STEPS_MAX || quickBudget.isSpent(System.nanoTime()));
+        }
+
+        private static void giveUpIf(boolean isLong) {
+            if (isLong) {
+                throw Pause.WORKER.restart();
+            }
+        }
+
+        @Override
+        public long randomSeed() {
+            // The random numbers of the scripts of one attempt differ.
+            return findings.randomSeed + runsInAttempt;
         }
     }
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
@@ -25,7 +26,7 @@ import io.ringtail.server.job.run.MonitorFeed;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.ScriptAbort;
-import io.ringtail.server.job.script.BackgroundCommand;
+import io.ringtail.server.job.script.BackgroundRun;
 import io.ringtail.server.job.script.ScriptRuns;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.WatchedKey;
@@ -114,7 +115,7 @@ public final class TransactionRun {
         progress = suspension == null
                 ? plan(queued, isDistributed)
                 : suspension.part(Progress.class, () -> plan(queued, isDistributed));
-        progress.hasScripts |= client.findings().isInBackground();
+        progress.hasScripts |= client.findings().has(Finding.IN_BACKGROUND);
         steps = progress.steps;
         defers = progress.defers || client.findings().isLong();
         if (progress.needsWorker && !call.execution().mayBlock()) {
@@ -193,12 +194,12 @@ public final class TransactionRun {
         try {
             call.begin(command, request, out, database);
             if (QueuedTransaction.isLongRead(command) && call.execution().isDistributed()) {
-                BackgroundCommand.step(context, job, command);
+                BackgroundRun.runCommand(context, job, command);
             } else {
                 scripts.handle(job, command);
             }
             database = command.name().equals("select") ? call.database() : database;
-            call.execution().keep(Savepoint.COMMAND);
+            call.execution().overlay.keep(Savepoint.COMMAND);
         } catch (ScriptAbort e) {
             throw e;
         } catch (Restart e) {
@@ -214,15 +215,16 @@ public final class TransactionRun {
                 throw e;
             }
             misses = true;
-            call.execution().rollBack(Savepoint.COMMAND);
+            call.execution().overlay.rollBack(Savepoint.COMMAND);
             out.rollback(mark);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // After a miss the next attempt decides. What a worker has committed early cannot be taken back.
-            if (!CommandErrors.isAsInRedis(e) && !misses && !call.execution().hasCommitted()) {
+            if (!CommandErrors.isAsInRedis(e)
+                    && !misses
+                    && !call.execution().overlay.hasCommitted()) {
                 throw e;
             }
-            call.execution().rollBack(Savepoint.COMMAND);
-            List<Message> ignored = call.messages().takeFrom(published);
+            context.rollBack(Savepoint.COMMAND, published);
             error = context.errorOf(command, e);
             out.rollback(mark);
             out.error(error);
@@ -239,7 +241,7 @@ public final class TransactionRun {
             MemoryBudget memory = context.services().data().memory();
             long wanted = progress.keptBytes + bytes.readableBytes();
             if (!memory.hasRoomFor(wanted)) {
-                if (!call.execution().hasCommitted()) {
+                if (!call.execution().overlay.hasCommitted()) {
                     throw new CommandFailure(memory.refusal(wanted));
                 }
                 return ("-" + memory.refusal(wanted) + "\r\n").getBytes(StandardCharsets.UTF_8);
