@@ -1,13 +1,12 @@
 package io.ringtail.bench;
 
+import io.ringtail.engine.io.FileTrees;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,24 +64,11 @@ public final class TemporaryDirectory implements Closeable {
 
     @Override
     public void close() throws IOException {
-        delete();
+        FileTrees.delete(path);
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {
             return; // the process ends already, and the hook finds nothing left
-        }
-    }
-
-    private void delete() throws IOException {
-        if (!Files.exists(path)) {
-            return;
-        }
-        List<Path> found;
-        try (Stream<Path> files = Files.walk(path)) {
-            found = files.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : found) {
-            Files.deleteIfExists(file);
         }
     }
 
@@ -94,7 +80,7 @@ public final class TemporaryDirectory implements Closeable {
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
         for (int attempt = 0; attempt < LAST_ATTEMPTS; attempt++) {
             try {
-                delete();
+                FileTrees.delete(path);
                 return;
             } catch (IOException | UncheckedIOException e) {
                 LockSupport.parkNanos(LAST_ATTEMPTS_EVERY_NANOS); // nobody is left to be told

@@ -1,11 +1,9 @@
 package io.ringtail.embed;
 
+import io.ringtail.engine.io.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Where a node keeps its data.
@@ -19,15 +17,8 @@ record DataFolder(Path path, boolean isTemporary) {
 
     /** To be called when nobody uses it any more. */
     void release() throws IOException {
-        if (!isTemporary || !Files.exists(path)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> found = Files.walk(path)) {
-            all = found.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path each : all) {
-            Files.deleteIfExists(each);
+        if (isTemporary) {
+            FileTrees.delete(path);
         }
     }
 }

@@ -65,6 +65,17 @@ public record StoreOptions(
         }
     }
 
+    /** Resident collections get twice as much as the block cache. */
+    public StoreOptions(
+            FileSystem fileSystem, Path directory, SyncPolicy syncPolicy, long memtableBytes, int fullMemtablesMax,
+            long blockCacheBytes, Compression compression, long tableBytes, long logSegmentBytes, int compactionScaling,
+            @Nullable ThreadFactory threads, StoreSources sources, TombstoneRule tombstoneRule, long memtableAgeMillis,
+            int cores) {
+        this(fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
+                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
+                2 * blockCacheBytes);
+    }
+
     /**
      * Bytes of the log at which it is rewritten, for a memtable of {@code usedBytes}. Where the same
      * keys are written over and over a memtable never fills, and the log behind it could not go.

@@ -336,17 +336,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
             return;
         }
         asked.write(Calls.begin(question, MessageType.COPIES));
-        boolean sent = calls.send(memberId, question, askTimeoutMillis, new Calls.Callback() {
-            @Override
-            public void replied(long member, MessageType type, MessageReader body) {
-                told.accept(Answer.read(body));
-            }
-
-            @Override
-            public void failed(long member, boolean timedOut) {
-                told.accept(null);
-            }
-        });
+        boolean sent = calls.ask(memberId, question, askTimeoutMillis, body -> told.accept(Answer.read(body)), _ -> told.accept(null));
         if (!sent) {
             loop.execute(() -> told.accept(null));
         }

@@ -47,6 +47,16 @@ public final class ClearFloors {
     }
 
     @Override
+    public boolean equals(Object other) {
+        return other instanceof ClearFloors that && Arrays.equals(floors, that.floors);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(floors);
+    }
+
+    @Override
     public String toString() {
         return "ClearFloors" + Arrays.toString(floors);
     }

@@ -156,20 +156,10 @@ public final class PostOffice {
         // The member has to get the writes first: a write over an expired key makes it notice the expiry.
         over.quorums().endTurn();
         MessageWriter out = Calls.begin(new MessageWriter(), MessageType.PUBLISH).writeByte(Mailbag.AFTER_EXPIRIES);
-        Calls.Callback answer = new Calls.Callback() {
-            @Override
-            public void replied(long member, MessageType type, MessageReader body) {
-                group.ended();
-            }
-
-            @Override
-            public void failed(long member, boolean timedOut) {
-                group.ended();
-            }
-        };
         boolean isAsked = over.reaches(memberId)
                 && over.calls().version(memberId) >= ProtocolVersion.MESSAGES
-                && over.calls().send(memberId, out, Mailbag.patienceMillis(over), answer);
+                && over.calls()
+                        .ask(memberId, out, Mailbag.patienceMillis(over), _ -> group.ended(), _ -> group.ended());
         if (!isAsked) {
             group.ended();
         }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -130,20 +131,10 @@ final class ScriptExchange implements Announcer.Table<ScriptExchange.Name> {
     private CompletableFuture<Boolean> kill(long memberId, int flag) {
         CompletableFuture<Boolean> hasKilled = new CompletableFuture<>();
         MessageWriter out = Calls.begin(new MessageWriter(), MessageType.SCRIPTS).writeByte(flag);
-        Calls.Callback callback = new Calls.Callback() {
-            @Override
-            public void replied(long member, MessageType type, MessageReader body) {
-                hasKilled.complete(body.readBoolean());
-            }
-
-            @Override
-            public void failed(long member, boolean timedOut) {
-                hasKilled.complete(false);
-            }
-        };
+        Consumer<MessageReader> replied = body -> hasKilled.complete(body.readBoolean());
         links.loop().execute(() -> {
             if (links.calls().version(memberId) < ProtocolVersion.MESSAGES
-                    || !links.calls().send(memberId, out, timeoutMillis, callback)) {
+                    || !links.calls().ask(memberId, out, timeoutMillis, replied, _ -> hasKilled.complete(false))) {
                 hasKilled.complete(false);
             }
         });

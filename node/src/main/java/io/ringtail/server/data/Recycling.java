@@ -2,12 +2,12 @@ package io.ringtail.server.data;
 
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.io.FileTrees;
 import io.ringtail.engine.io.LocalFileSystem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -30,7 +30,7 @@ public final class Recycling {
         }
         try (Closeable lock = files.lock(directory)) {
             for (Path child : contents(directory)) {
-                deleteTree(child);
+                FileTrees.delete(child);
             }
             // The topology goes last. Until then a server refuses the remains, and another run deletes them.
             files.syncDirectory(directory);
@@ -44,15 +44,6 @@ public final class Recycling {
         try (Stream<Path> children = Files.list(directory)) {
             return children.filter(child -> !SPARED.contains(child.getFileName().toString()))
                     .toList();
-        }
-    }
-
-    /** Deletes links, and does not follow them. */
-    private static void deleteTree(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
         }
     }
 }

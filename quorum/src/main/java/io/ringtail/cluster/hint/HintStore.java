@@ -1,6 +1,7 @@
 package io.ringtail.cluster.hint;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link HintOptions} has the bounds: hints beyond them are refused, and delivery drops those that are too old.
  * Memory: one memtable of at most {@value #MEMTABLE_BYTES_MAX} bytes, and those that wait for their flush.
  */
-public final class HintStore implements Closeable {
+public final class HintStore implements HintSink, Closeable {
     /** Where hints are, within a node's directory. */
     public static final String DIRECTORY = "hints";
 
@@ -219,6 +220,7 @@ public final class HintStore implements Closeable {
      * @return false when it is not kept: past a bound, the disk takes no writes, or the books are
      * {@linkplain #closeThrough closed} through its time
      */
+    @Override
     public boolean add(long target, Key missedKey, Record missed) {
         lock.lock();
         try {
@@ -250,6 +252,7 @@ public final class HintStore implements Closeable {
     /**
      * Keeps for a member that a database was cleared up to and including a hybrid time. {@link #add} otherwise.
      */
+    @Override
     public boolean addClear(long target, int database, long hlc) {
         lock.lock();
         try {
@@ -430,6 +433,7 @@ public final class HintStore implements Closeable {
      * Whether no hint waits for a member, and none for any was ever dropped: then all that were kept for it have come
      * to it.
      */
+    @Override
     public boolean isBrought(long target) {
         return droppedCount == 0 && pending(target).count() == 0;
     }

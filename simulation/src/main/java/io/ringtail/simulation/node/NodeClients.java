@@ -120,16 +120,6 @@ final class NodeClients {
             }
 
             @Override
-            public boolean hasFewRequests() {
-                return data.hasFewRequests();
-            }
-
-            @Override
-            public void makeMessages() {
-                data.makeMessages();
-            }
-
-            @Override
             public void endTurn(long position, @Nullable String failure) {
                 data.endTurn(position, failure);
                 if (position > 0) {

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.ringtail.engine.io.FileTrees;
 import io.ringtail.engine.io.LocalFileSystem;
 import java.io.Closeable;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class RestoreTarget implements Closeable {
         lock = BackupDirectory.FILES.lock(Files.createDirectories(scratch));
         try {
             for (Path moved : remains()) {
-                deleteTree(moved);
+                FileTrees.delete(moved);
             }
             BackupDirectory.FILES.syncDirectory(path);
             clearScratch(Set.of(LocalFileSystem.LOCK_FILE));
@@ -130,7 +131,7 @@ final class RestoreTarget implements Closeable {
         if (user == ROOT) {
             return false;
         }
-        List<Path> made = new ArrayList<>(deepestFirst(result()));
+        List<Path> made = new ArrayList<>(FileTrees.deepestFirst(result()));
         for (Path parent = path.toAbsolutePath().normalize();
                 parent != null && !parent.equals(existing);
                 parent = parent.getParent()) {
@@ -154,7 +155,7 @@ final class RestoreTarget implements Closeable {
     private void clearScratch(Set<String> spared) throws IOException {
         for (Path child : children(scratch)) {
             if (!spared.contains(name(child))) {
-                deleteTree(child);
+                FileTrees.delete(child);
             }
         }
     }
@@ -169,31 +170,18 @@ final class RestoreTarget implements Closeable {
         }
     }
 
-    /** Links are not followed. */
-    private static List<Path> deepestFirst(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            return all.sorted(Comparator.reverseOrder()).toList();
-        }
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        for (Path each : deepestFirst(root)) {
-            Files.delete(each);
-        }
-    }
-
     /** Deletes all that is unfinished. */
     @Override
     public void close() throws IOException {
         try (lock) {
             if (Files.exists(scratch.resolve(MOVES)) && !children(result()).isEmpty()) {
                 for (Path moved : remains()) {
-                    deleteTree(moved);
+                    FileTrees.delete(moved);
                 }
             }
             clearScratch(Set.of(LocalFileSystem.LOCK_FILE));
         }
         // NFS keeps a file that is deleted while it is open, and so the lock is closed first.
-        deleteTree(scratch);
+        FileTrees.delete(scratch);
     }
 }
