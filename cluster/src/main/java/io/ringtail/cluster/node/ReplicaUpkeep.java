@@ -291,7 +291,22 @@ final class ReplicaUpkeep {
 
     /** Where writes are kept for members that cannot be reached. */
     HintSink hintSink() {
-        return place.hints();
+        return new HintSink() {
+            @Override
+            public boolean add(long targetId, Key key, Record record) {
+                return place.hints().add(targetId, key, record);
+            }
+
+            @Override
+            public boolean addClear(long targetId, int database, long hlc) {
+                return place.hints().addClear(targetId, database, hlc);
+            }
+
+            @Override
+            public boolean isBrought(long targetId) {
+                return place.hints().isBrought(targetId);
+            }
+        };
     }
 
     /** The hints' disk takes nothing. */

@@ -1,7 +1,6 @@
 package io.ringtail.cluster.hint;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
-import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link HintOptions} has the bounds: hints beyond them are refused, and delivery drops those that are too old.
  * Memory: one memtable of at most {@value #MEMTABLE_BYTES_MAX} bytes, and those that wait for their flush.
  */
-public final class HintStore implements HintSink, Closeable {
+public final class HintStore implements Closeable {
     /** Where hints are, within a node's directory. */
     public static final String DIRECTORY = "hints";
 
@@ -220,7 +219,6 @@ public final class HintStore implements HintSink, Closeable {
      * @return false when it is not kept: past a bound, the disk takes no writes, or the books are
      * {@linkplain #closeThrough closed} through its time
      */
-    @Override
     public boolean add(long target, Key missedKey, Record missed) {
         lock.lock();
         try {
@@ -252,7 +250,6 @@ public final class HintStore implements HintSink, Closeable {
     /**
      * Keeps for a member that a database was cleared up to and including a hybrid time. {@link #add} otherwise.
      */
-    @Override
     public boolean addClear(long target, int database, long hlc) {
         lock.lock();
         try {
@@ -433,7 +430,6 @@ public final class HintStore implements HintSink, Closeable {
      * Whether no hint waits for a member, and none for any was ever dropped: then all that were kept for it have come
      * to it.
      */
-    @Override
     public boolean isBrought(long target) {
         return droppedCount == 0 && pending(target).count() == 0;
     }

@@ -1,6 +1,5 @@
 package io.ringtail.server.local;
 
-import io.ringtail.engine.io.FileTrees;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
@@ -8,8 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,6 +190,13 @@ final class LocalNode {
 
     /** Deletes all there is of it. */
     void wipe() throws IOException {
-        FileTrees.delete(directory);
+        if (!Files.exists(directory)) {
+            return;
+        }
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
     }
 }
