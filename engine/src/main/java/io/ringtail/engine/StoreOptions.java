@@ -71,9 +71,9 @@ public record StoreOptions(
             long blockCacheBytes, Compression compression, long tableBytes, long logSegmentBytes, int compactionScaling,
             @Nullable ThreadFactory threads, StoreSources sources, TombstoneRule tombstoneRule, long memtableAgeMillis,
             int cores) {
-        this(fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression, tableBytes,
-                logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis, cores,
-                2 * blockCacheBytes);
+        this(fileSystem, directory, syncPolicy, memtableBytes, fullMemtablesMax, blockCacheBytes, compression,
+                tableBytes, logSegmentBytes, compactionScaling, threads, sources, tombstoneRule, memtableAgeMillis,
+                cores, 2 * blockCacheBytes);
     }
 
     /**

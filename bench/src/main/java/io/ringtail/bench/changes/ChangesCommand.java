@@ -119,7 +119,8 @@ public final class ChangesCommand extends Subcommand {
         double keys = gigabytes * 1e9 / (valueBytes + Dataset.key(0).length());
         if (nodes < REPLICAS + 1 || nodes > 20 || clients < 1 || rate < 1 || quietSeconds < 1 || !(keys >= 1) || keys > 900e6) {
             throw new IllegalArgumentException(
-                    "--nodes must be 4 to 20, --gigabytes above 0 and no more than 900 million keys, the others positive");
+                    "--nodes must be 4 to 20, --gigabytes above 0 and no more than 900 million keys,"
+                            + " the others positive");
         }
         return new Dataset((int) keys, valueBytes);
     }

@@ -336,7 +336,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
             return;
         }
         asked.write(Calls.begin(question, MessageType.COPIES));
-        boolean sent = calls.ask(memberId, question, askTimeoutMillis, body -> told.accept(Answer.read(body)), _ -> told.accept(null));
+        boolean sent = calls.ask(
+                memberId, question, askTimeoutMillis, body -> told.accept(Answer.read(body)), _ -> told.accept(null));
         if (!sent) {
             loop.execute(() -> told.accept(null));
         }

@@ -207,7 +207,8 @@ class HostilePeersTest {
         Handshake.Hello hello = RawPeer.hello(STRANGER);
         try (RawPeer peer = RawPeer.connect(a.port)) {
             byte[] later = Handshake.encode(new Handshake.Hello(
-                    1, ProtocolVersion.LATEST + 1, hello.purpose(), false, hello.identity(), hello.nonce(), "test", null));
+                    1, ProtocolVersion.LATEST + 1, hello.purpose(), false, hello.identity(), hello.nonce(), "test",
+                    null));
             peer.send(Arrays.copyOf(later, later.length + 20));
             byte[] challenge = peer.receive();
             assertThat(Handshake.decodeChallenge(challenge, 0, challenge.length).version()).isEqualTo(ProtocolVersion.LATEST);

@@ -510,7 +510,8 @@ class PeerNetworkTest {
         Handshake.Hello hello = RawPeer.hello(2);
         Handshake.Identity dayAhead = new Handshake.Identity(0, 2, 1, System.currentTimeMillis() + 86_400_000);
         try (RawPeer peer = RawPeer.connect(a.port)) {
-            peer.greet(new Handshake.Hello(1, ProtocolVersion.OLDEST, hello.purpose(), false, dayAhead, hello.nonce(), "test", null));
+            peer.greet(new Handshake.Hello(
+                    1, ProtocolVersion.OLDEST, hello.purpose(), false, dayAhead, hello.nonce(), "test", null));
         }
         assertThat(log.warned("the clock of node 000000000002 at ")).isTrue();
         assertThat(log.warned(" ms ahead of this node's")).isTrue();
