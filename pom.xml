@@ -25,6 +25,7 @@
     <module>quorum</module>
     <module>cluster</module>
     <module>lua</module>
+    <module>search</module>
     <module>settings</module>
     <module>net</module>
     <module>calls</module>
@@ -55,6 +56,7 @@
     <zstd.version>1.5.7-28</zstd.version>
     <!-- The last version that compiles Lua 5.1; version 3 compiles Lua 5.2. -->
     <luaj.version>2.0.3</luaj.version>
+    <lucene.version>10.6.0</lucene.version>
     <jctools.version>4.0.7</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <gson.version>2.14.0</gson.version>
@@ -124,6 +126,7 @@
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-quorum</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-lua</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-search</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-settings</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-calls</artifactId><version>${project.version}</version></dependency>
@@ -154,6 +157,9 @@
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.luaj</groupId><artifactId>luaj-jse</artifactId><version>${luaj.version}</version></dependency>
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-memory</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>

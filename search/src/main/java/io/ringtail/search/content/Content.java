@@ -1,0 +1,16 @@
+package io.ringtail.search.content;
+
+import java.util.List;
+
+/**
+ * The selected parts of one key, all of one moment. Nobody changes the arrays.
+ *
+ * @param values of a hash, the selected fields that it has, each once. Of a JSON document, one value for each selected
+ *     path: the text of a JSON array of all matches, which may be empty. The whole document has the name {@code $}
+ * @param writtenHlc when the key was last written; unsigned, and comparable between nodes
+ * @param expiryMillis when the key or one of its fields expires next, or {@link Long#MAX_VALUE}
+ */
+public record Content(List<Value> values, long writtenHlc, long expiryMillis) {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Value(byte[] name, byte[] bytes) {}
+}

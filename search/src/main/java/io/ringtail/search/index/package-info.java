@@ -1,0 +1,7 @@
+/**
+ * TODO
+ */
+@NullMarked
+package io.ringtail.search.index;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,24 @@
+package io.ringtail.search.inquiry;
+
+import io.ringtail.search.error.Allowance;
+import io.ringtail.search.index.LocalIndex;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A parsed request that reads an index. Each node that answers parses the same words, and answers for its slots. The
+ * client's node combines the answers. Immutable.
+ */
+public interface Inquiry {
+    /** What the request's TIMEOUT says: 0 for no limit, and negative if it has none. */
+    long timeoutMillis();
+
+    /** The JSON paths that the request names beyond the schema. The server checks their syntax. */
+    List<String> paths();
+
+    /** One node's part, as bytes that may travel. */
+    byte[] answer(LocalIndex index, Scope scope) throws IOException;
+
+    /** @param answers of nodes whose slots do not overlap. Malformed bytes cause a SearchException */
+    SearchResult combine(List<byte[]> answers, Allowance allowance);
+}

@@ -1,0 +1,7 @@
+/**
+ * TODO
+ */
+@NullMarked
+package io.ringtail.search.schema;
+
+import org.jspecify.annotations.NullMarked;
