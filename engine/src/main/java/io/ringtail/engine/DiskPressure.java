@@ -58,6 +58,10 @@ final class DiskPressure {
         return isShort() || nanos.getAsLong() - untilNanos < 0;
     }
 
+    boolean isTight() {
+        return reserve.isTight();
+    }
+
     boolean isShort() {
         return reserve.isShort();
     }

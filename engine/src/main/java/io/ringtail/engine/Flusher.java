@@ -88,8 +88,7 @@ final class Flusher {
 
     /** One flush that is due, for a store without threads; whether there was one. */
     boolean runOnce() {
-        admission.lookAtDisk();
-        rest.look();
+        look();
         synchronized (this) {
             if (lastFailure != null && nanos.getAsLong() - retryAtNanos < 0) {
                 return false;
@@ -108,6 +107,12 @@ final class Flusher {
             noteFailure(e);
             return true;
         }
+    }
+
+    private void look() {
+        admission.lookAtDisk();
+        rest.look();
+        context.changeList().maintain(admission.pressure() instanceof DiskPressure pressure && pressure.isTight());
     }
 
     /** Makes up for what a full disk kept the start from; whether there was anything. */
@@ -187,8 +192,7 @@ final class Flusher {
         boolean ignored = ThreadNice.yieldToOthers(5);
         while (thread.await(waitMillis(), true)) {
             try {
-                admission.lookAtDisk();
-                rest.look();
+                look();
                 memtables.prepareSpare();
                 maybeShortenLog();
                 maybeDropDead();

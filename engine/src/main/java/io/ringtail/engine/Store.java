@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.commitlog.CommitLogReplay;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.compaction.TombstoneRule;
@@ -145,6 +146,10 @@ public final class Store implements Closeable {
 
     public InodeSlots inodeSlots() {
         return parts.writes.inodeSlots();
+    }
+
+    public ChangeList changeList() {
+        return parts.changeList;
     }
 
     /** Where the store has changed since. */
@@ -336,6 +341,11 @@ public final class Store implements Closeable {
                 && current.full.isEmpty()
                 && current.tables.isEmpty()
                 && parts.installer.maxHlc(current) == 0;
+    }
+
+    /** See {@link StoreSession#floor}. */
+    public long floor(int database) {
+        return parts.memtables.view().floors.of(database);
     }
 
     /** Writes all that is in memory to tables; returns when that is done. */

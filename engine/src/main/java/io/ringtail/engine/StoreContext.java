@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.lock.WriteLock;
 
 /**
@@ -11,5 +12,6 @@ record StoreContext(
         StoreDirectory directory,
         WriteLock writeLock,
         StoreLog log,
+        ChangeList changeList,
         Memtables memtables,
         Maintainers maintainers) {}

@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.commitlog.CommitLogStatistics;
 import io.ringtail.engine.compaction.CompactionOptions;
 import io.ringtail.engine.compaction.CompactionPacer;
@@ -35,6 +36,7 @@ final class StoreParts {
     final StoreDirectory directory;
     final WriteLock writeLock;
     final StoreLog log;
+    final ChangeList changeList;
     final Memtables memtables;
     final Residents residents;
     final StoreWrites writes;
@@ -64,8 +66,16 @@ final class StoreParts {
         log = new StoreLog(writeLock, directory.replayStart());
         Maintainers maintainers = new Maintainers(new MaintenanceThread(), new MaintenanceThread());
         memtables = new Memtables(options, directory, writeLock, log, reclaimer, maintainers);
-        context = new StoreContext(options, listener, directory, writeLock, log, memtables, maintainers);
-        writes = new StoreWrites(writeLock, memtables, log, made -> newResidents(made, asked));
+        changeList = new ChangeList(
+                new ChangeList.Place(
+                        options.fileSystem(),
+                        options.directory(),
+                        directory.state().storeId(),
+                        options.sources().randoms()),
+                writeLock,
+                e -> listener.backgroundFailure("write of the change list", e));
+        context = new StoreContext(options, listener, directory, writeLock, log, changeList, memtables, maintainers);
+        writes = new StoreWrites(writeLock, memtables, log, changeList, made -> newResidents(made, asked));
         residents = writes.residents();
         spills = new Spills(context, writes, this::throttleNanos);
         backups = new StoreBackups(context, writes, spills);
@@ -155,6 +165,7 @@ final class StoreParts {
             throw e;
         }
         rest.replayed(log.commitLog().bytes());
+        changeList.replayEnded(log.commitLog()::appendedPosition);
         try {
             recovery.apply(deltas);
             spills.recover();
@@ -274,6 +285,7 @@ final class StoreParts {
                 return;
             }
             log.commitLog().close();
+            changeList.sync();
             if (log.commitLog().failure() == null) {
                 noteCleanStop();
             }
@@ -302,6 +314,8 @@ final class StoreParts {
         backups.unpinAll();
         memtables.free();
         reclaimer.stop();
-        directory.close();
+        try (directory) {
+            changeList.close();
+        }
     }
 }

@@ -38,6 +38,9 @@ final class StoreRecovery {
 
     private int replayUnflushed;
 
+    /** The change list has the records of the log before this position. */
+    private long listedFrom;
+
     StoreRecovery(
             StoreContext context, StoreWrites writes, Residents residents, WriteAdmission admission, Flusher flusher) {
         this.context = context;
@@ -52,6 +55,19 @@ final class StoreRecovery {
 
     CommitLogReplay replayInto(Map<Long, byte[]> noted, DeltaReplay deltas) {
         return new CommitLogReplay() {
+            private boolean isListed = true;
+
+            @Override
+            public void frame(long position) {
+                isListed = position >= listedFrom;
+            }
+
+            private void list(Key key) {
+                if (isListed) {
+                    writes.changeList().replayed(key);
+                }
+            }
+
             @Override
             public void record(Key key, Record record) throws IOException {
                 context.writeLock().lock();
@@ -61,12 +77,14 @@ final class StoreRecovery {
                     context.writeLock().unlock();
                 }
                 deltas.met(key, record);
+                list(key);
                 flushReplayed();
             }
 
             @Override
             public void delta(Key key, ByteBuffer delta) {
                 deltas.add(key, delta);
+                list(key);
             }
 
             @Override
@@ -77,12 +95,16 @@ final class StoreRecovery {
             @Override
             public void patch(Key key, ValuePatch patch) throws IOException {
                 replayPatch(key, patch);
+                list(key);
                 flushReplayed();
             }
 
             @Override
             public void clear(int database, long hlc) {
                 memtables.raiseFloor(database, hlc);
+                if (isListed) {
+                    writes.changeList().cleared();
+                }
             }
 
             @Override
@@ -105,6 +127,7 @@ final class StoreRecovery {
     }
 
     CommitLog openLog(Map<Long, byte[]> noted, DeltaReplay deltas) throws IOException {
+        listedFrom = writes.changeList().recover(directory.replayStart().toLong());
         return CommitLog.open(
                 options.fileSystem(),
                 directory.log(),

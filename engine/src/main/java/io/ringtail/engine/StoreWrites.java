@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.memtable.MemtableWriter;
@@ -42,13 +43,20 @@ final class StoreWrites {
     private final Residents residents;
     private final ValueCopies valueCopies;
     private final SlotChanges changes;
+    private final ChangeList changeList;
     private final InodeSlots inodeSlots = new InodeSlots();
 
     private volatile MergeListener mergeListener = MergeListener.NONE;
     private volatile KeyListener[] keyListeners = {};
 
     /** @param residents makes the resident collections, which write through this object */
-    StoreWrites(WriteLock writeLock, Memtables memtables, StoreLog log, Function<StoreWrites, Residents> residents) {
+    StoreWrites(
+            WriteLock writeLock,
+            Memtables memtables,
+            StoreLog log,
+            ChangeList changeList,
+            Function<StoreWrites, Residents> residents) {
+        this.changeList = changeList;
         this.writeLock = writeLock;
         this.memtables = memtables;
         this.log = log;
@@ -67,6 +75,10 @@ final class StoreWrites {
 
     SlotChanges changes() {
         return changes;
+    }
+
+    ChangeList changeList() {
+        return changeList;
     }
 
     InodeSlots inodeSlots() {
@@ -205,6 +217,7 @@ final class StoreWrites {
     void logDelta(Key key, long hlc, long actor, byte[] array, int offset, int size) {
         writerOf(key).log.get().addDelta(key, array, offset, size);
         changes.changed(key);
+        changeList.changed(key);
         for (KeyListener told : keyListeners) {
             told.changedInPlace(key, hlc, actor);
         }
@@ -214,6 +227,7 @@ final class StoreWrites {
         residents.changed(key, written);
         changes.changed(key);
         inodeSlots.changed(key);
+        changeList.changed(key);
         mergeListener.merged(key.token());
         for (KeyListener told : keyListeners) {
             told.changed(key, written);
@@ -243,6 +257,7 @@ final class StoreWrites {
         log.commitLog().addClear(database, hlc);
         residents.cleared();
         changes.allChanged();
+        changeList.cleared();
         mergeListener.cleared(database);
         for (KeyListener told : keyListeners) {
             told.cleared(database);

@@ -92,6 +92,7 @@ final class TableInstaller {
     /** Has the next replay begin at a position, and lets the log before it go. */
     void installLogStart(LogPosition wanted, List<Sstable> added, @Nullable MemtableHandle flushed) throws IOException {
         LogPosition start = log.isReplaying() ? wanted : startBeforeDeltas(wanted);
+        context.changeList().sync();
         // No backup may begin in between: it would need segments that were not archived.
         synchronized (backups) {
             backups.archiveBefore(start);

@@ -7,6 +7,7 @@ import io.ringtail.server.command.migrate.MigrateCommand;
 import io.ringtail.server.command.service.ClusterMaps;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
+import io.ringtail.server.command.service.Indexing;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
@@ -86,6 +87,7 @@ public final class Server implements AutoCloseable {
                 new Security(configuration, table, sessions, data.users()),
                 new WaitQueues(),
                 new Pause(),
+                new Indexing(),
                 new Metrics(),
                 new SlowLog(),
                 new LatencyEvents(),

@@ -49,6 +49,11 @@ public enum CommandFlag {
     CHANGES_PART,
     /** May take long, so a worker runs it, never an event loop. */
     WORKER,
+    /**
+     * Is answered by other threads or nodes, through {@code CurrentJob.await}. It follows all earlier jobs of its client,
+     * and in a transaction the commit.
+     */
+    AWAITS,
     /** May read or write so many elements that it runs in the background, for longer than any timeout. */
     MAY_TAKE_LONG,
     /** Tells of the client's connection, or changes it. Another node that runs a transaction for it has none. */

@@ -47,7 +47,7 @@ public record CommandTraits(List<String> flags, Set<String> categories, List<Str
     public static final List<String> CATEGORIES = List.of(
             "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo", "stream", "pubsub", "admin", "fast", "slow", "blocking",
             "dangerous", "connection", "transaction", "scripting",
-            "json", "bloom", "cuckoo", "cms", "topk", "tdigest");
+            "json", "bloom", "cuckoo", "cms", "topk", "tdigest", "search");
 
     private static final Map<String, CommandTraits> OF_REDIS = read();
 

@@ -1,5 +1,7 @@
 package io.ringtail.server.session;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a handler may ask of the job that it runs in. Confined to the thread that runs the job. */
@@ -19,6 +21,12 @@ public interface CurrentJob {
 
     /** Keeps the job's reply from being sent. Any thread may run the result, which lets the reply go. */
     Runnable holdReply();
+
+    /**
+     * The result of work that goes on elsewhere, for a command flagged {@code AWAITS}. The first call begins the work.
+     * Until that has ended the handler is restarted. What the work has failed with is thrown.
+     */
+    byte[] await(Supplier<CompletableFuture<byte[]>> work);
 
     /** Has parts run in place of the job. The handler then ends by a restart. */
     void runInParts(Parts parts);

@@ -42,7 +42,6 @@ import io.ringtail.cluster.watch.OrphanSearch;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.compaction.TombstoneRule;
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.resident.WantedCheckpoints;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -97,6 +96,7 @@ public final class ClusterNode implements RingView {
     private final ReplicaUpkeep upkeep;
     private final ControlMessages messages;
     private final CatchUp catchUp;
+    private final NodeCatalog catalog;
     private final List<DataLoop> dataLoops = new ArrayList<>();
     private final AtomicInteger nextLoop = new AtomicInteger();
     private final AtomicLong nextClient;
@@ -130,6 +130,7 @@ public final class ClusterNode implements RingView {
                 options.protocolVersion(),
                 place.random().nextLong());
         calls = new Calls(place.transport(), place.loop());
+        catalog = new NodeCatalog(store, place.loop(), this::membership);
 
         gossiper = new Gossiper(
                 new Gossiper.Self(selfId, place.wallClock().millis(), this::report),
@@ -148,18 +149,6 @@ public final class ClusterNode implements RingView {
                 .withSettled(upkeep.settlement.said().withClean(upkeep.cleanup.cleanEpoch()))
                 .withClusterClientPort(clusterClientPort)
                 .withSentinel(sentinel);
-    }
-
-    /** Exact: every write takes the write lock and checks there whether the node is frozen. */
-    private boolean holdsNoData() {
-        // Writers check under this lock whether the node is frozen. So a write is refused, or its data is found here.
-        WriteLock lock = place.store().writeLock();
-        lock.lock();
-        try {
-            return place.store().isEmpty() && place.hints().count() == 0 && leadership.heldThrough(Long.MAX_VALUE) == 0;
-        } finally {
-            lock.unlock();
-        }
     }
 
     private void beforeRing(Ring ring) {
@@ -193,6 +182,7 @@ public final class ClusterNode implements RingView {
         leadership.ringChanged();
         place.store().tombstoneRule(ring.hasOnly(selfId) ? TombstoneRule.ALONE : upkeep.times);
         versions.followVersions();
+        catalog.ringChanged();
     }
 
     /**
@@ -208,7 +198,7 @@ public final class ClusterNode implements RingView {
                         place.loop(),
                         calls,
                         place.links(),
-                        this::holdsNoData,
+                        upkeep::holdsNoData,
                         place.random(),
                         versions.spoken(),
                         gossiper::isDown),
@@ -217,6 +207,7 @@ public final class ClusterNode implements RingView {
         // Before copies can come by it: what this node is given it is not whole of.
         begun.beforeRingChanges(this::beforeRing);
         begun.whenRingChanged(this::ringChanged);
+        begun.whenCatalogChanged(catalog::decided);
         membership = begun;
         begun.start();
         gossiper.start();
@@ -381,6 +372,10 @@ public final class ClusterNode implements RingView {
         return local;
     }
 
+    public NodeCatalog catalog() {
+        return catalog;
+    }
+
     public Leadership leadership() {
         return leadership;
     }
@@ -408,7 +403,7 @@ public final class ClusterNode implements RingView {
         return nextClient.incrementAndGet();
     }
 
-    Store store() {
+    public Store store() {
         return place.store();
     }
 

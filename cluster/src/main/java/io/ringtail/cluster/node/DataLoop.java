@@ -102,6 +102,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);
         relay = new Relay(node.selfId(), replica, calls, reachability::isReachable, options.writeTimeoutMillis(), beginTurn);
         repairs = node.antiEntropy().server(loop, beginTurn);
+        serve(MessageType.CHANGES, node.antiEntropy().changeServer(loop, data.unapplied())::request);
         ShardLoop at = new ShardLoop(node.leadership().local, loop, calls, quorums, data, reachability);
         leaders = new Leaders(node.leadership(), at, hints, this::acceptances, id -> node.liveness().isDown(id));
         peers = new Peers(

@@ -29,6 +29,7 @@ import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.StoppedClocks;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.TokenRanges;
@@ -312,5 +313,17 @@ final class ReplicaUpkeep {
     /** The hints' disk takes nothing. */
     void hintsFailed(IOException cause) {
         place.storeListener().backgroundFailure("write of hints", cause);
+    }
+
+    /** Exact: every write takes the write lock and checks there whether the node is frozen. */
+    boolean holdsNoData() {
+        // Writers check under this lock whether the node is frozen. So a write is refused, or its data is found here.
+        WriteLock lock = place.store().writeLock();
+        lock.lock();
+        try {
+            return place.store().isEmpty() && place.hints().count() == 0 && leadership.heldThrough(Long.MAX_VALUE) == 0;
+        } finally {
+            lock.unlock();
+        }
     }
 }

@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
  * log.
  */
 public interface CommitLogReplay {
+    /** The entries of the frame at a position follow. */
+    default void frame(long position) {}
+
     /** A record to merge. Both arguments, the record's value included, are valid during the call only. */
     void record(Key key, Record record) throws IOException;
 

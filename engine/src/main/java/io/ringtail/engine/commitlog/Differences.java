@@ -134,6 +134,11 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     }
 
     @Override
+    public void frame(long position) {
+        target.frame(position);
+    }
+
+    @Override
     public void clear(int database, long hlc) throws IOException {
         target.clear(database, hlc);
     }

@@ -159,6 +159,7 @@ final class Recovery {
                 continue;
             }
             if (reader.position() >= replayFrom) {
+                target.frame(reader.position());
                 found.entryCount += reader.replay(target);
             }
             frames++;

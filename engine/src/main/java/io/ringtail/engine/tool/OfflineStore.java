@@ -1,5 +1,6 @@
 package io.ringtail.engine.tool;
 
+import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.commitlog.CommitLogDump;
 import io.ringtail.engine.commitlog.CommitLogRepair;
 import io.ringtail.engine.io.CorruptionException;
@@ -53,6 +54,9 @@ public final class OfflineStore {
     public CommitLogRepair.Report repairLog(boolean dryRun) throws IOException {
         requireStore();
         try (Closeable lock = files.lock(directory)) {
+            if (!dryRun) {
+                ChangeList.delete(files, directory);
+            }
             return CommitLogRepair.repair(files, logDirectory(), dryRun);
         }
     }
@@ -73,6 +77,7 @@ public final class OfflineStore {
     public LogAtAnyLoss repairLogAtAnyLoss() throws IOException {
         requireStore();
         try (Closeable lock = files.lock(directory)) {
+            ChangeList.delete(files, directory);
             CommitLogRepair.Report report = CommitLogRepair.repairAtAnyLoss(files, logDirectory());
             return new LogAtAnyLoss(report.savedEntries(), report.lostBytes(), report.newNames());
         }
@@ -96,6 +101,7 @@ public final class OfflineStore {
      */
     public @Nullable Path setTableAside(Path table) throws IOException {
         try (Closeable lock = files.lock(directory)) {
+            ChangeList.delete(files, directory);
             Manifest manifest = Manifest.open(files, directory).orElseThrow();
             long id = SstableFiles.fileId(table);
             if (!manifest.state().tables().contains(id) || !SstableFiles.path(directory.resolve("tables"), id).equals(table)) {

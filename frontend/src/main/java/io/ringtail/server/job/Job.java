@@ -17,7 +17,9 @@ import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,7 @@ public final class Job implements CurrentJob {
     private boolean hasWritten;
     private BooleanSupplier isCancelled = () -> false;
     private @Nullable Parts parts;
+    private @Nullable AwaitedWork awaited;
 
     private byte[] replyArray = NO_REPLY;
     private int replyOffset;
@@ -107,6 +110,7 @@ public final class Job implements CurrentJob {
         isAnnounced = false;
         hasWritten = false;
         parts = null;
+        awaited = null;
         findings.clear();
     }
 
@@ -310,6 +314,19 @@ public final class Job implements CurrentJob {
     @Override
     public Runnable holdReply() {
         return host().holdReply(this);
+    }
+
+    @Override
+    public byte[] await(Supplier<CompletableFuture<byte[]>> work) {
+        if (awaited == null) {
+            awaited = new AwaitedWork(work.get(), host());
+        }
+        return awaited.take();
+    }
+
+    /** How long {@link #await} has taken; 0 for most jobs. */
+    public long awaitedNanos() {
+        return awaited == null ? 0 : awaited.nanos();
     }
 
     @Override

@@ -183,6 +183,21 @@ public final class Security {
         return account.isRestricted() && hasOldMembers() ? UPGRADE_FIRST : null;
     }
 
+    /** Whether a request may read, or else write, all keys that begin with some prefixes. */
+    public static boolean mayUse(
+            Caller caller, Command command, Request request, List<byte[]> prefixes, boolean writes) {
+        Account account = (Account) caller.principal();
+        return account == null
+                || !account.isRestricted()
+                || account.user().mayUse(command, request, caller.database(), prefixes, writes);
+    }
+
+    /** Notes in the log that a user lacks the keys of an index, and returns the error. */
+    public String refusalOfIndex(Caller caller, String index) {
+        note(caller, new Denial(Denial.Reason.KEY, 1, index), "toplevel");
+        return "NOPERM User does not have the required permissions to query the index";
+    }
+
     /** The same for a command that a script calls. */
     public @Nullable String refusalInScript(Caller caller, Command command, Request request) {
         Denial denial = check(caller, command, request);

@@ -210,6 +210,23 @@ public final class Selector {
     }
 
     /** A pattern has to be one of the rules, letter for letter. */
+    /** Whether a pattern allows all keys that begin with a prefix: it matches the prefix, and ends with a wildcard. */
+    boolean allowsPrefix(byte[] prefix, boolean writes) {
+        int needed = writes ? WRITE : READ;
+        return (accessToAll & needed) != 0 || keys.entrySet().stream().anyMatch(allowed ->
+                (allowed.getValue().access & needed) != 0
+                        && endsWithWildcard(allowed.getKey())
+                        && allowed.getValue().pattern.matches(prefix, 0, prefix.length));
+    }
+
+    /** A star that may be escaped, or may lie in a class that is never closed, does not count. */
+    private static boolean endsWithWildcard(String pattern) {
+        int classStart = pattern.lastIndexOf('[');
+        return pattern.endsWith("*")
+                && !pattern.endsWith("\\*")
+                && (classStart < 0 || (pattern.indexOf(']', classStart) > 0 && pattern.indexOf('\\', classStart) < 0));
+    }
+
     boolean allowsChannel(byte[] name, boolean isPattern) {
         return channels.containsKey(ALL) || (isPattern
                 ? channels.containsKey(Topic.text(name))

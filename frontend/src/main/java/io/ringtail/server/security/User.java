@@ -63,6 +63,12 @@ public record User(List<String> flags, List<String> hashes, List<Selector> selec
         return closest;
     }
 
+    /** Whether one selector allows the request, and all keys under the prefixes. */
+    boolean mayUse(Command command, Request request, int database, List<byte[]> prefixes, boolean writes) {
+        return selectors.stream().anyMatch(each -> each.check(command, request, database) == null
+                && prefixes.stream().allMatch(prefix -> each.allowsPrefix(prefix, writes)));
+    }
+
     boolean mayListen(Topic topic) {
         byte[] name = Topic.bytes(topic.name());
         return selectors.stream().anyMatch(each -> each.allowsChannel(name, topic.kind() == Topic.Kind.PATTERN));

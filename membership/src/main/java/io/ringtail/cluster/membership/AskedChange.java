@@ -50,6 +50,10 @@ final class AskedChange implements TopologyProposer.Change {
             if (next == now) {
                 return null;
             }
+            boolean isOfCatalog = next.revision() == now.revision() + 1 && next.withCatalog(now.catalog()).equals(now);
+            if (isOfCatalog) {
+                return next;
+            }
             if (next.epoch() != now.epoch() + 1 || next.clusterId() != now.clusterId() || Placement.differs(now, next)) {
                 throw new IllegalArgumentException("the change would move data, or is not one to the next epoch");
             }

@@ -5,7 +5,6 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.topology.Topology;
-import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.util.HashSet;
@@ -16,12 +15,7 @@ import java.util.function.Consumer;
  * Spreads what has been decided: tells others our epoch, with the topology or without, and takes theirs. Both sides of
  * a DECIDED end with the newer of the two.
  *
- * <pre>
- *   DECIDED        cluster id (8) · epoch (8) · has topology (1) · [ topology ]      "this is where I am"
- *   DECIDED_REPLY  cluster id (8) · epoch (8) · has topology (1) · [ topology ]      with the topology when it is newer than what was told
- * </pre>
- *
- * One exchange with a member at a time. Confined to the control loop.
+ * <p>One exchange with a member at a time. Confined to the control loop.
  */
 final class EpochExchange {
     static final long TIMEOUT_MILLIS = 1_000;
@@ -46,13 +40,13 @@ final class EpochExchange {
         }
         Topology ours = acceptor.decided();
         Calls.begin(writer, MessageType.DECIDED);
-        write(ours, withTopology, surroundings.calls().version(memberId));
+        DecidedMessage.of(ours, withTopology, surroundings.calls().version(memberId)).write(writer);
         Consumer<MessageReader> replied = body -> {
             underWay.remove(memberId);
-            long epoch = receive(acceptor, memberId, body);
+            long revision = receive(acceptor, memberId, body);
             // Told already, it is none the wiser: its disk may have failed. Not again at once.
-            boolean wasToldThis = withTopology && ours.epoch() == acceptor.decided().epoch();
-            if (epoch < acceptor.decided().epoch() && !wasToldThis) {
+            boolean wasToldThis = withTopology && ours.revision() == acceptor.decided().revision();
+            if (revision < acceptor.decided().revision() && !wasToldThis) {
                 tell(acceptor, memberId, true);
             }
         };
@@ -63,31 +57,17 @@ final class EpochExchange {
 
     /** Answers a DECIDED, whose type has been read. */
     void request(TopologyAcceptor acceptor, ReplyPath from, long id, MessageReader body) {
-        long epoch = receive(acceptor, from.memberId(), body);
+        long revision = receive(acceptor, from.memberId(), body);
         Calls.beginReply(writer, MessageType.DECIDED_REPLY, id);
-        write(acceptor.decided(), epoch < acceptor.decided().epoch(), from.version());
+        DecidedMessage.of(acceptor.decided(), revision < acceptor.decided().revision(), from.version()).write(writer);
         from.send(writer.bytes(), 0, writer.size());
     }
 
-    /**
-     * @param version of the protocol that who reads it speaks: what it could not read it is not sent, and goes without
-     * until it is upgraded
-     */
-    private void write(Topology topology, boolean wholeIfRead, int version) {
-        boolean whole = wholeIfRead && TopologyCodec.versionOf(topology) <= version;
-        writer.writeLong(topology.clusterId()).writeLong(topology.epoch()).writeBoolean(whole);
-        if (whole) {
-            TopologyCodec.write(writer, topology);
-        }
-    }
-
-    /** Takes what another says; returns its epoch, as far as it is any of our business. */
+    /** Takes what another says; returns its revision, as far as it is any of our business. */
     private long receive(TopologyAcceptor acceptor, long from, MessageReader body) {
-        long clusterId = body.readLong();
-        long epoch = body.readLong();
-        boolean hasTopology = body.readBoolean();
-        Topology theirs = hasTopology ? TopologyCodec.read(body) : null;
-        body.finish();
+        DecidedMessage told = DecidedMessage.read(body);
+        long clusterId = told.clusterId();
+        Topology theirs = told.topology();
         if (clusterId != acceptor.decided().clusterId() || (theirs != null && theirs.clusterId() != clusterId)) {
             listener.heardOfOtherCluster(from, clusterId);
             return Long.MAX_VALUE;
@@ -95,6 +75,6 @@ final class EpochExchange {
         if (theirs != null) {
             learner.accept(theirs);
         }
-        return epoch;
+        return told.revision();
     }
 }

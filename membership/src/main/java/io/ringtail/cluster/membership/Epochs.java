@@ -8,6 +8,7 @@ import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.Vote;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingAhead;
+import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
@@ -44,6 +45,11 @@ final class Epochs {
     private final RingAhead ahead = new RingAhead();
     /** The last that listeners were told of. */
     private @Nullable Ring toldRing;
+
+    /** The last one that is on the disk, so that a restart watches no fewer prefixes. Null before the first. */
+    private @Nullable IndexCatalog catalog;
+
+    private Consumer<IndexCatalog> catalogListener = unused -> {};
 
     private boolean isStopped;
     private long exchangeAtNanos;
@@ -141,6 +147,10 @@ final class Epochs {
         ringListeners.add(consumer);
     }
 
+    void whenCatalogChanged(Consumer<IndexCatalog> consumer) {
+        catalogListener = consumer;
+    }
+
     void heardOfEpoch(long memberId, long epoch) {
         TopologyAcceptor current = acceptor;
         if (current != null
@@ -148,6 +158,14 @@ final class Epochs {
                 && memberId != self
                 && epoch != current.decided().epoch()) {
             exchange.tell(current, memberId, epoch < current.decided().epoch());
+        }
+    }
+
+    /** Sends the topology in force to a member that is known to lack it. */
+    void update(long memberId) {
+        TopologyAcceptor current = acceptor;
+        if (current != null && !isStopped) {
+            exchange.tell(current, memberId, true);
         }
     }
 
@@ -178,16 +196,16 @@ final class Epochs {
     /** Reads a prepare or an accept, whose type and id have been read, and votes on it. */
     private static Vote vote(TopologyAcceptor acceptor, MessageType type, MessageReader body) throws IOException {
         long clusterId = body.readLong();
-        long epoch = body.readLong();
+        long revision = body.readLong();
         Ballot ballot = Ballot.read(body);
         if (type == MessageType.PREPARE) {
             boolean freeze = body.readBoolean();
             body.finish();
-            return acceptor.prepare(clusterId, epoch, ballot, freeze);
+            return acceptor.prepare(clusterId, revision, ballot, freeze);
         }
         Topology value = TopologyCodec.read(body);
         body.finish();
-        return acceptor.accept(clusterId, epoch, ballot, value);
+        return acceptor.accept(clusterId, revision, ballot, value);
     }
 
     void learn(Topology topology) {
@@ -207,6 +225,8 @@ final class Epochs {
     void publish(Topology topology) {
         Ring before = ring;
         if (before != null && before.epoch() >= topology.epoch()) {
+            // Only the catalog may be new.
+            keep();
             return;
         }
         Ring now = ahead.of(topology);
@@ -218,7 +238,7 @@ final class Epochs {
                 .members(topology.members().stream()
                         .filter(member -> member.id() != self && !member.isNamesakeOf(settings.self()))
                         .toList());
-        listener.epochBegan(topology);
+        listener.epochBegan(now.topology());
         published.run();
         if (topology.indexOf(self) < 0) {
             listener.forgotten(topology);
@@ -232,9 +252,21 @@ final class Epochs {
      */
     private void keep() {
         Ring now = ring;
-        if (now != null && now != toldRing && tryKeep()) {
+        TopologyAcceptor current = acceptor;
+        if (now == null || current == null || now.epoch() < current.decidedEpoch()) {
+            return;
+        }
+        IndexCatalog decided = current.decided().catalog();
+        if ((now == toldRing && decided.equals(catalog)) || !tryKeep()) {
+            return;
+        }
+        if (now != toldRing) {
             toldRing = now;
             ringListeners.forEach(consumer -> consumer.accept(now));
+        }
+        if (!decided.equals(catalog)) {
+            catalog = decided;
+            catalogListener.accept(decided);
         }
     }
 

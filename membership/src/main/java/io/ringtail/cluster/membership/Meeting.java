@@ -5,7 +5,6 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
-import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.transport.Calls;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -123,19 +122,14 @@ final class Meeting {
         }
         Topology ours = host.inForce();
         Calls.begin(writer, MessageType.DECIDED);
-        writer.writeLong(ours.clusterId()).writeLong(ours.epoch()).writeBoolean(false);
+        DecidedMessage.of(ours, false, surroundings.calls().version(memberId)).write(writer);
         // Without an answer the node is contacted again, as long as there is time.
         boolean ignored = surroundings.calls().ask(memberId, writer, ANSWER_TIMEOUT_MILLIS, this::toldCluster, _ -> {});
     }
 
     private void toldCluster(MessageReader body) {
-        long clusterId = body.readLong();
-        long epoch = body.readLong();
-        if (body.readBoolean()) {
-            TopologyCodec.read(body);
-        }
-        body.finish();
-        isIn(clusterId, epoch);
+        DecidedMessage told = DecidedMessage.read(body);
+        isIn(told.clusterId(), told.epoch());
     }
 
     private void isIn(long clusterId, long epoch) {

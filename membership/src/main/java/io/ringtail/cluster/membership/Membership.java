@@ -5,6 +5,7 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -125,6 +126,11 @@ public final class Membership {
      */
     public void whenRingChanged(Consumer<Ring> consumer) {
         epochs.whenRingChanged(consumer);
+    }
+
+    /** Has the first catalog and each later one told, on the control loop. Called once, before {@link #start}. */
+    public void whenCatalogChanged(Consumer<IndexCatalog> consumer) {
+        epochs.whenCatalogChanged(consumer);
     }
 
     // ---- messages

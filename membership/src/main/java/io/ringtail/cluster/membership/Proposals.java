@@ -107,7 +107,7 @@ final class Proposals {
 
         private void begin(MessageType type, Topology base, Ballot ballot) {
             Calls.begin(writer, type);
-            writer.writeLong(base.clusterId()).writeLong(base.epoch());
+            writer.writeLong(base.clusterId()).writeLong(base.revision());
             ballot.write(writer);
         }
 
@@ -129,7 +129,7 @@ final class Proposals {
                     throw e;
                 }
                 if (vote.status() == Vote.Status.OLDER) {
-                    epochs.heardOfEpoch(memberId, vote.epoch());
+                    epochs.update(memberId);
                 }
                 proposer.voted(memberId, ballot, isAccept, isFreeze, vote);
             };

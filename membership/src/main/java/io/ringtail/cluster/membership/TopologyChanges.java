@@ -152,7 +152,8 @@ final class TopologyChanges {
                         List.of(survivor),
                         new int[old.partitions()],
                         old.keyspaces())
-                .placed();
+                .placed()
+                .withCatalog(old.catalog());
     }
 
     private Topology understood(Topology now, Topology next) {

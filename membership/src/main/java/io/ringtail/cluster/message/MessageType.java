@@ -110,7 +110,13 @@ public enum MessageType {
 
     /** What a replica holds of some slots, by name. */
     STAMPS(76),
-    STAMPS_REPLY(77);
+    STAMPS_REPLY(77),
+    /** A page of a replica's change list. */
+    CHANGES(78),
+    CHANGES_REPLY(79),
+    /** A request to a search index, for some partitions. */
+    SEARCH(80),
+    SEARCH_REPLY(81);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

@@ -86,6 +86,9 @@ public final class ProtocolVersion {
     /** From which on answers may come over the answering loop's own link, also inside a proposal. */
     public static final int PAIRED_LINKS = 13;
 
+    /** From which on a topology may have search indexes, and nodes exchange their change lists. */
+    public static final int SEARCH = 13;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -86,12 +86,12 @@ public final class TopologyAcceptor {
     /**
      * Promises to vote for nothing before {@code ballot}.
      *
-     * @param epoch the proposer's
+     * @param revision the proposer's
      * @param freeze whether to undertake, too, to take no data until the outcome is known; the vote says whether that
      * was done
      */
-    public Vote prepare(long clusterId, long epoch, Ballot ballot, boolean freeze) throws IOException {
-        Vote objection = objection(clusterId, epoch, ballot);
+    public Vote prepare(long clusterId, long revision, Ballot ballot, boolean freeze) throws IOException {
+        Vote objection = objection(clusterId, revision, ballot);
         if (objection != null) {
             return objection;
         }
@@ -101,7 +101,7 @@ public final class TopologyAcceptor {
             save(state.withPromise(ballot, isFrozen));
         }
         return new Vote(
-                Vote.Status.GRANTED, epoch, ballot, state.acceptedBallot(), state.accepted(), isEmpty, isFrozen, null);
+                Vote.Status.GRANTED, revision, ballot, state.acceptedBallot(), state.accepted(), isEmpty, isFrozen, null);
     }
 
     /**
@@ -141,36 +141,36 @@ public final class TopologyAcceptor {
     }
 
     /** Votes for {@code value} in {@code ballot}. */
-    public Vote accept(long clusterId, long epoch, Ballot ballot, Topology value) throws IOException {
-        Vote objection = objection(clusterId, epoch, ballot);
+    public Vote accept(long clusterId, long revision, Ballot ballot, Topology value) throws IOException {
+        Vote objection = objection(clusterId, revision, ballot);
         if (objection != null) {
             return objection;
         }
-        if (value.epoch() != epoch + 1
+        if (value.revision() != revision + 1
                 || value.clusterId() != clusterId
                 || !value.clusterName().equals(state.decided().clusterName())
                 || (Placement.differs(state.decided(), value) && !isFrozen)) {
-            return Vote.of(Vote.Status.STRANGER, epoch, state.promised());
+            return Vote.of(Vote.Status.STRANGER, revision, state.promised());
         }
         save(state.withAccepted(ballot, value));
-        return new Vote(Vote.Status.GRANTED, epoch, ballot, ballot, value, false, isFrozen, null);
+        return new Vote(Vote.Status.GRANTED, revision, ballot, ballot, value, false, isFrozen, null);
     }
 
-    private @Nullable Vote objection(long clusterId, long epoch, Ballot ballot) {
+    private @Nullable Vote objection(long clusterId, long revision, Ballot ballot) {
         Topology decided = state.decided();
         if (clusterId != decided.clusterId()) {
-            return Vote.of(Vote.Status.STRANGER, decided.epoch(), state.promised());
+            return Vote.of(Vote.Status.STRANGER, decided.revision(), state.promised());
         }
-        if (epoch < decided.epoch()) {
+        if (revision < decided.revision()) {
             return Vote.newer(decided);
         }
-        if (epoch > decided.epoch()) {
-            return Vote.of(Vote.Status.OLDER, decided.epoch(), state.promised());
+        if (revision > decided.revision()) {
+            return Vote.of(Vote.Status.OLDER, decided.revision(), state.promised());
         }
         if (decided.indexOf(self) < 0 || decided.indexOf(ballot.memberId()) < 0) {
-            return Vote.of(Vote.Status.STRANGER, epoch, state.promised());
+            return Vote.of(Vote.Status.STRANGER, revision, state.promised());
         }
-        return ballot.isBefore(state.promised()) ? Vote.of(Vote.Status.REFUSED, epoch, state.promised()) : null;
+        return ballot.isBefore(state.promised()) ? Vote.of(Vote.Status.REFUSED, revision, state.promised()) : null;
     }
 
     /**
@@ -179,7 +179,7 @@ public final class TopologyAcceptor {
      * @return whether it is newer than what was known
      */
     public boolean learn(Topology topology) {
-        if (topology.clusterId() != state.decided().clusterId() || topology.epoch() <= state.decided().epoch()) {
+        if (topology.clusterId() != state.decided().clusterId() || topology.revision() <= state.decided().revision()) {
             return false;
         }
         isKept = false;

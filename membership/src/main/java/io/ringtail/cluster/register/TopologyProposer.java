@@ -172,7 +172,7 @@ public final class TopologyProposer {
     // ---- ballots
 
     private void begin() {
-        if (acceptor.decided().epoch() > base.epoch()) {
+        if (acceptor.decided().revision() > base.revision()) {
             end(new Outcome.Overtaken(acceptor.decided()));
             return;
         }
@@ -180,7 +180,7 @@ public final class TopologyProposer {
         greatestRound = Math.max(greatestRound, acceptor.promised().round());
         ballot = new Ballot(greatestRound + 1, self);
         enter(Phase.PREPARE);
-        if (!voteOurselves(() -> acceptor.prepare(base.clusterId(), base.epoch(), ballot, false))) {
+        if (!voteOurselves(() -> acceptor.prepare(base.clusterId(), base.revision(), ballot, false))) {
             return;
         }
         for (long member : others) {
@@ -246,7 +246,7 @@ public final class TopologyProposer {
             }
             case NEWER -> {
                 Topology newer = vote.newer();
-                if (newer != null && newer.clusterId() == base.clusterId() && newer.epoch() > base.epoch()) {
+                if (newer != null && newer.clusterId() == base.clusterId() && newer.revision() > base.revision()) {
                     end(new Outcome.Overtaken(newer));
                     return false;
                 }
@@ -346,7 +346,7 @@ public final class TopologyProposer {
     /** Last of all: who asks others to freeze and does not hear of them should not stand frozen itself. */
     private void freezeOurselves() {
         Topology wanted = value;
-        if (!voteOurselves(() -> acceptor.prepare(base.clusterId(), base.epoch(), ballot, true)) || wanted == null) {
+        if (!voteOurselves(() -> acceptor.prepare(base.clusterId(), base.revision(), ballot, true)) || wanted == null) {
             return;
         }
         if (granted.size() == base.members().size() && granted.values().stream().allMatch(Vote::isFrozen)) {
@@ -366,7 +366,7 @@ public final class TopologyProposer {
         enter(Phase.ACCEPT);
         value = proposed;
         isOwnValue = isOwn;
-        if (!voteOurselves(() -> acceptor.accept(base.clusterId(), base.epoch(), ballot, proposed))) {
+        if (!voteOurselves(() -> acceptor.accept(base.clusterId(), base.revision(), ballot, proposed))) {
             return;
         }
         for (long member : others) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param status what became of the request
- * @param epoch of the newest topology the member knows
+ * @param epoch the {@linkplain Topology#revision revision} of the newest topology the member knows
  * @param promised in a refusal, the ballot that has to be surpassed
  * @param acceptedBallot of what it has accepted before, {@link Ballot#NONE} for nothing
  * @param accepted what it has accepted before
@@ -55,7 +55,7 @@ public record Vote(
     }
 
     static Vote newer(Topology decided) {
-        return new Vote(Status.NEWER, decided.epoch(), Ballot.NONE, Ballot.NONE, null, false, false, decided);
+        return new Vote(Status.NEWER, decided.revision(), Ballot.NONE, Ballot.NONE, null, false, false, decided);
     }
 
     public void write(MessageWriter out) {

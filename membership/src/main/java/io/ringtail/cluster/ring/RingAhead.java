@@ -1,5 +1,6 @@
 package io.ringtail.cluster.ring;
 
+import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.Topology;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ public final class RingAhead {
     }
 
     /** The ring of a topology: the one made last, if it is that one's. */
-    public Ring of(Topology topology) {
+    public Ring of(Topology decided) {
+        Topology topology = decided.withCatalog(IndexCatalog.EMPTY);
         Ring known = made;
         if (known == null || !known.topology().equals(topology)) {
             known = Ring.of(topology);

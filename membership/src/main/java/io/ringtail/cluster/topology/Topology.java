@@ -35,6 +35,7 @@ public final class Topology {
     private final List<DatacenterRing> datacenterRings;
     private final Transition transition;
     private final boolean onlyOwnersVote;
+    private final IndexCatalog catalog;
     /** Computed on first use; every thread computes the same. */
     private volatile @Nullable TransitionGoal goal;
 
@@ -80,11 +81,12 @@ public final class Topology {
         this.datacenterRings = List.copyOf(datacenterRings);
         this.transition = transition;
         this.onlyOwnersVote = false;
+        this.catalog = IndexCatalog.EMPTY;
         check();
         transition.check(this);
     }
 
-    private Topology(Topology other, boolean onlyOwnersVote) {
+    private Topology(Topology other, boolean onlyOwnersVote, IndexCatalog catalog) {
         this.clusterId = other.clusterId;
         this.clusterName = other.clusterName;
         this.epoch = other.epoch;
@@ -94,6 +96,7 @@ public final class Topology {
         this.datacenterRings = other.datacenterRings;
         this.transition = other.transition;
         this.onlyOwnersVote = onlyOwnersVote;
+        this.catalog = catalog;
     }
 
     private void check() {
@@ -178,12 +181,27 @@ public final class Topology {
 
     /** This epoch, with the mark or without. No other method passes the mark on: each epoch is marked by itself. */
     public Topology withOnlyOwnersVoting(boolean isMarked) {
-        return isMarked == onlyOwnersVote ? this : new Topology(this, isMarked);
+        return isMarked == onlyOwnersVote ? this : new Topology(this, isMarked, catalog);
     }
 
     /** The mark that takes the vote on the next epoch from members that own nothing. */
     public boolean onlyOwnersVote() {
         return onlyOwnersVote;
+    }
+
+    /** This epoch, with another catalog. Only {@link #withOnlyOwnersVoting} passes a catalog on. */
+    public Topology withCatalog(IndexCatalog other) {
+        return other.equals(catalog) ? this : new Topology(this, onlyOwnersVote, other);
+    }
+
+    /** Empty in the topology of a ring, because a ring outlasts changes of the catalog. */
+    public IndexCatalog catalog() {
+        return catalog;
+    }
+
+    /** Counts the decisions of the cluster. Each one brings either the next epoch or the next catalog. */
+    public long revision() {
+        return epoch + catalog.version();
     }
 
     /** Who decides the next epoch. */
@@ -341,6 +359,7 @@ public final class Topology {
                 && clusterId == that.clusterId
                 && epoch == that.epoch
                 && onlyOwnersVote == that.onlyOwnersVote
+                && catalog.equals(that.catalog)
                 && clusterName.equals(that.clusterName)
                 && members.equals(that.members)
                 && Arrays.equals(owners, that.owners)

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   behind a replication factor: changes (1) · [ replication factor · ends the keyspace (1) ]
  *   keyspace  = … · maxmemory (8) · policy (1)
  *   at the end: recounts (1)
- *   in version 13, which is written while only owners vote or more than 256 partitions move, all of the above, and:
- *   at the end: only owners vote (1)
+ *   in version 13, which is written while only owners vote, more than 256 partitions move, or there is a catalog, all of the above, and:
+ *   at the end: flags (1): 1 if only owners vote, 2 if a catalog follows · [ catalog ]
  * </pre>
  *
  * Versions are those of the protocol between nodes. A text is a varint of its size and its
@@ -60,6 +60,9 @@ public final class TopologyCodec {
     /** In the place of a replication factor: counts by data center follow. */
     private static final int PER_DATACENTER = 0;
 
+    private static final int ONLY_OWNERS_VOTE = 1;
+    private static final int HAS_CATALOG = 2;
+
     private TopologyCodec() {}
 
     /**
@@ -67,7 +70,9 @@ public final class TopologyCodec {
      * of the protocol, or a newer one, can read it.
      */
     public static int versionOf(Topology topology) {
-        if (topology.onlyOwnersVote() || topology.transition().moves().size() > Transition.MAX_MOVES) {
+        if (topology.onlyOwnersVote()
+                || topology.catalog().version() > 0
+                || topology.transition().moves().size() > Transition.MAX_MOVES) {
             return VERSION;
         }
         if (Recount.isPlanned(topology)
@@ -128,7 +133,11 @@ public final class TopologyCodec {
             out.writeBoolean(topology.transition().recounts());
         }
         if (version == VERSION) {
-            out.writeBoolean(topology.onlyOwnersVote());
+            boolean hasCatalog = topology.catalog().version() > 0;
+            out.writeByte((topology.onlyOwnersVote() ? ONLY_OWNERS_VOTE : 0) | (hasCatalog ? HAS_CATALOG : 0));
+            if (hasCatalog) {
+                topology.catalog().write(out);
+            }
         }
     }
 
@@ -315,9 +324,11 @@ public final class TopologyCodec {
         List<String> ringNames = withDatacenters ? rings.stream().map(DatacenterRing::datacenter).toList() : null;
         Transition transition =
                 version == VERSION_SETTLED ? Transition.NONE : readTransition(in, version, members, ringNames);
-        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings,
-                transition.withRecounts(version >= VERSION_WITHOUT_MARK && in.readBoolean()))
-                .withOnlyOwnersVoting(version == VERSION && in.readBoolean());
+        Topology read = new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings,
+                transition.withRecounts(version >= VERSION_WITHOUT_MARK && in.readBoolean()));
+        int flags = version == VERSION ? in.readVarint(ONLY_OWNERS_VOTE | HAS_CATALOG) : 0;
+        return read.withOnlyOwnersVoting((flags & ONLY_OWNERS_VOTE) != 0)
+                .withCatalog((flags & HAS_CATALOG) == 0 ? IndexCatalog.EMPTY : IndexCatalog.read(in));
     }
 
     public static void writeMember(MessageWriter out, Member member) {

@@ -3,14 +3,17 @@ package io.ringtail.cluster.antientropy;
 import io.ringtail.cluster.antientropy.RangeRepair.Surroundings;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replica.ReplicaClock;
+import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.Books;
 import io.ringtail.cluster.settle.SettledTimes;
+import io.ringtail.cluster.topology.Replication;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.TokenBucket;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.changes.ChangePosition;
 import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -114,6 +117,11 @@ public final class AntiEntropy {
         return new RepairServer(here, counters, loop, beginTurn);
     }
 
+    /** Answers CHANGES on one loop. */
+    public ChangeServer changeServer(Loop loop, UnappliedKeys unapplied) {
+        return new ChangeServer(here, store.changeList(), unapplied, loop);
+    }
+
     /** Begins the first cycle, some time within an interval. */
     public void start(Carrier carrier) {
         Loop loop = carrier.loop;
@@ -126,7 +134,8 @@ public final class AntiEntropy {
                 rate,
                 () -> carrier.isCongested.getAsBoolean() || store.throttleNanos() > 0,
                 () -> stopped,
-                counters);
+                counters,
+                true);
         // Drawn here: on the control loop, which the random numbers are confined to.
         order.setSeed(random.nextLong());
         started = begun;
@@ -329,6 +338,32 @@ public final class AntiEntropy {
         List<RepairJobs.Job> jobs = RepairJobs.ofSlots(ring, selfId, memberId, slots);
         RepairListener listener = report -> told.accept(!jobs.isEmpty() && report.isWhole());
         begun.loop().execute(new RepairRound(begun, ring, jobs, 0, listener)::next);
+    }
+
+    /**
+     * Gets all that a member has more of in some partitions, of the keys that are replicated in some way. The member
+     * gets nothing, and may still be receiving the partitions. On the loop.
+     *
+     * @param told whether that has been done for all of them; not from within this call
+     */
+    public void fetchPartitions(
+            long memberId, Ring ring, Replication replication, BitSet partitions, Consumer<Boolean> told) {
+        Surroundings begun = Objects.requireNonNull(started).unlimited().fetchingOnly();
+        int share = replication.isPerDatacenter()
+                ? KeyClasses.ofDatacenters(KeyClasses.byDatacenter(ring).indexOf(replication))
+                : KeyClasses.ofFactor(replication.count());
+        List<RepairJobs.Job> jobs = partitions.stream()
+                .mapToObj(partition -> new RepairJobs.Job(memberId, share, List.of(partition)))
+                .toList();
+        RepairListener listener = report -> told.accept(report.isWhole());
+        RepairRound round = new RepairRound(begun, ring, RepairJobs.joined(jobs), 0, listener).skipping(equalSlots);
+        begun.loop().execute(round::next);
+    }
+
+    /** Runs a {@link ChangePull}. On the loop; the outcome is not told from within this call. */
+    public void pullChanges(
+            long memberId, ChangePosition from, BooleanSupplier isUrgent, Consumer<ChangePull.Outcome> told) {
+        new ChangePull(Objects.requireNonNull(started), memberId, from, isUrgent, told).askForPage();
     }
 
     /**

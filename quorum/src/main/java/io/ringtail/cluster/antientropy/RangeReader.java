@@ -12,6 +12,7 @@ import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -159,6 +160,33 @@ final class RangeReader {
         pager.writeEnd(out.writeVarint(pager.entries()).writeRaw(entries.bytes(), 0, entries.size()));
     }
 
+    /** Appends as many of the first keys as one FETCH may name, and returns them. */
+    static List<Key> writeKeys(MessageWriter out, List<Key> keys) {
+        int count = 0;
+        int size = 0;
+        while (count < keys.size() && count < PAGE_ENTRIES_MAX && size < BATCH_BYTES) {
+            size += keys.get(count++).size();
+        }
+        List<Key> asked = List.copyOf(keys.subList(0, count));
+        out.writeVarint(count);
+        asked.forEach(out::writeKey);
+        return asked;
+    }
+
+    /** Reads the answer to a FETCH: the records of at least the first key. */
+    static List<RepairedData.Item> readRecords(MessageReader in, List<Key> asked) {
+        int told = in.readVarint(asked.size());
+        if (told == 0) {
+            throw new MalformedMessageException("none of " + asked.size() + " records");
+        }
+        List<RepairedData.Item> items = new ArrayList<>();
+        for (int i = 0; i < told; i++) {
+            items.add(new RepairedData.Item(asked.get(i), in.readRecord(new Record()).detach()));
+        }
+        in.finish();
+        return items;
+    }
+
     static List<Key> readKeys(MessageReader in) {
         int count = in.readVarint(PAGE_ENTRIES_MAX);
         List<Key> keys = new ArrayList<>();
@@ -197,6 +225,12 @@ final class RangeReader {
     /** Reads what is held of a key, empty when there is nothing. */
     static Record read(StoreSession session, Key key, Record into) throws IOException {
         return session.get(key, into, true) == Lookup.FOUND ? into : into.clear();
+    }
+
+    /** The versions that are held of a key. A large value is not read. */
+    static Digest digest(StoreSession session, Key key, Record scratch) throws IOException {
+        boolean isHeld = session.get(key, scratch, ValuePart.NONE, true) == Lookup.FOUND;
+        return new Digest().set(isHeld ? scratch : scratch.clear());
     }
 
     StoreSession session() {

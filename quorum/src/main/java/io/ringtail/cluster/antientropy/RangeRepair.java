@@ -5,7 +5,6 @@ import io.ringtail.cluster.antientropy.CompareMessage.Floor;
 import io.ringtail.cluster.antientropy.CompareMessage.Group;
 import io.ringtail.cluster.antientropy.RangeReader.Wanted;
 import io.ringtail.cluster.antientropy.RepairedData.Item;
-import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
@@ -72,10 +71,11 @@ final class RangeRepair {
             TokenBucket rate,
             BooleanSupplier isBusy,
             BooleanSupplier isStopped,
-            RepairCounters counters) {
+            RepairCounters counters,
+            boolean sends) {
         /** The same for what is also over for other reasons than the node's end. */
         Surroundings endingWhen(BooleanSupplier isOver) {
-            return new Surroundings(loop, calls, isReachable, here, rate, isBusy, isOver, counters);
+            return new Surroundings(loop, calls, isReachable, here, rate, isBusy, isOver, counters, sends);
         }
 
         /**
@@ -85,7 +85,12 @@ final class RangeRepair {
         Surroundings unlimited() {
             TokenBucket ample = new TokenBucket(1 << 30, 1, 0, loop.nanoTime());
             return new Surroundings(
-                    loop, calls, isReachable, here, ample, () -> false, isStopped, new RepairCounters());
+                    loop, calls, isReachable, here, ample, () -> false, isStopped, new RepairCounters(), sends);
+        }
+
+        /** The same for a conversation that leaves the member's data as they are. */
+        Surroundings fetchingOnly() {
+            return new Surroundings(loop, calls, isReachable, here, rate, isBusy, isStopped, counters, false);
         }
     }
 
@@ -234,7 +239,7 @@ final class RangeRepair {
     }
 
     /** Something that may wait for the disk. */
-    private interface Blocking<T> {
+    interface Blocking<T> {
         T run() throws IOException;
     }
 
@@ -465,7 +470,7 @@ final class RangeRepair {
                     compared -> {
                         listing = compared.rest;
                         toFetch.addAll(compared.toFetch);
-                        toSend.addAll(compared.toSend);
+                        toSend.addAll(around.sends ? compared.toSend : List.of());
                         proceed();
                     });
         });
@@ -474,28 +479,13 @@ final class RangeRepair {
     // ---- their records
 
     private void fetch() {
-        int count = 0;
-        int size = 0;
-        while (count < toFetch.size() && count < RangeReader.PAGE_ENTRIES_MAX && size < RangeReader.BATCH_BYTES) {
-            size += toFetch.get(count++).size();
-        }
-        List<Key> asked = List.copyOf(toFetch.subList(0, count));
-        begin(message, MessageType.FETCH).writeVarint(count);
-        asked.forEach(message::writeKey);
+        List<Key> asked = RangeReader.writeKeys(begin(message, MessageType.FETCH), toFetch);
         send(message, body -> {
-            int told = body.readVarint(asked.size());
-            if (told == 0) {
-                throw new MalformedMessageException("none of " + asked.size() + " records");
-            }
-            List<Item> items = new ArrayList<>();
-            for (int i = 0; i < told; i++) {
-                items.add(new Item(asked.get(i), body.readRecord(new Record()).detach()));
-            }
-            body.finish();
+            List<Item> items = RangeReader.readRecords(body, asked);
             offload(() -> here.data().accept(items, epoch), taken -> {
                 recordsReceived += taken.taken();
                 leftOut += taken.leftOut();
-                toFetch = new ArrayList<>(toFetch.subList(told, toFetch.size()));
+                toFetch = new ArrayList<>(toFetch.subList(items.size(), toFetch.size()));
                 proceed();
             });
         });

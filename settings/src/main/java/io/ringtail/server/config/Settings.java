@@ -396,6 +396,16 @@ public final class Settings {
             SettingType.bytes(0, 1L << 50),
             Long.toString(GIB),
             "bytes of old commit log that a node keeps for the next backup, once it has had one");
+    public static final Setting CHANGE_LIST_BYTES_MAX = changeable(
+            "change-list-bytes-max",
+            SettingType.bytes(1 << 20, 1L << 50),
+            Long.toString(GIB),
+            "bytes of names of changed keys that a node keeps for search indexes");
+    public static final Setting SEARCH_TIMEOUT = changeable(
+            "search-timeout",
+            SettingType.number(1, 3_600_000, "MILLISECONDS"),
+            "10000",
+            "after which a search that names no TIMEOUT fails");
     public static final Setting BACKUP_AGE_MAX = changeable(
             "backup-age-max",
             SettingType.number(0, 366 * 86_400, "SECONDS"),

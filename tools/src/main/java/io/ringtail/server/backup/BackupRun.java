@@ -257,7 +257,7 @@ public final class BackupRun {
             states.add(node.state());
         }
         LockSupport.parkNanos(cluster.topology.members().size() > 1 ? SETTLE_NANOS : 0);
-        return Collections.max(states, Comparator.comparingLong(state -> state.topology().epoch()))
+        return Collections.max(states, Comparator.comparingLong(state -> state.topology().revision()))
                 .at(states.stream().mapToLong(Backup.State::millis).max().orElseThrow());
     }
 

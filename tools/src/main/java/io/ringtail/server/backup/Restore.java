@@ -156,7 +156,9 @@ public final class Restore implements Closeable {
         }
         List<Member> sorted = members.stream().sorted(Comparator.comparingLong(Member::id)).toList();
         long clusterId = new SecureRandom().nextLong() | 1;
-        return new Topology(clusterId, old.clusterName(), 1, sorted, new int[old.partitions()], keyspaces).placed();
+        return new Topology(clusterId, old.clusterName(), 1, sorted, new int[old.partitions()], keyspaces)
+                .placed()
+                .withCatalog(old.catalog());
     }
 
     /** @param nodes in the order of the ring's members */

@@ -37,6 +37,7 @@ public record Services(
         Security security,
         WaitQueues waiting,
         Pause pause,
+        Indexing indexing,
         Metrics metrics,
         SlowLog slowLog,
         LatencyEvents latencyEvents,

@@ -23,6 +23,7 @@ import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import io.ringtail.server.session.Transaction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,7 +156,11 @@ final class CommandChecks {
             }
             // A job that has begun may have locks, and a job without a session is a part of one that has begun.
             boolean isNew = session != null && open == null && !job.isAnnounced();
-            if (isNew && (writes || (job.hasScripts() && !command.has(CommandFlag.READONLY))) && !gate.tryPass()) {
+            boolean isNewWrite = isNew && (writes || (job.hasScripts() && !command.has(CommandFlag.READONLY)));
+            if (isNewWrite && services.indexing().holdsAny() && awaitsIndexer(job)) {
+                return Wait.POSTPONED;
+            }
+            if (isNewWrite && !gate.tryPass()) {
                 return Wait.THROTTLED;
             }
         } else {
@@ -177,6 +182,15 @@ final class CommandChecks {
             return runner.fail(job, command, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
         }
         return JobState.READY;
+    }
+
+    private boolean awaitsIndexer(Job job) {
+        QueuedTransaction queued = job.queued();
+        int database = job.caller().database();
+        return queued == null
+                ? services.indexing().holds(job.command(), job.request(), database)
+                : IntStream.range(0, queued.count())
+                        .anyMatch(i -> services.indexing().holds(queued.command(i), queued.request(i), database));
     }
 
     private JobState queue(Job job, Transaction transaction, ReplyWriter reply) {

@@ -137,11 +137,17 @@ public final class Dispatcher implements JobExecutor {
             // No store shows a write before its leader has committed it.
             return job.client().pending.hasWrites() ? Wait.BEHIND : Wait.FOR_WORKER;
         }
+        if (command.has(CommandFlag.AWAITS) && job.client().pending.hasWrites()) {
+            return Wait.BEHIND;
+        }
         return execution.isDistributed() ? runInCluster(job, reply) : runAlone(job, reply);
     }
 
     private JobState runAlone(Job job, ReplyWriter reply) {
         announce(job);
+        if (job.queued() != null && job.has(CommandFlag.AWAITS) && SplitTransaction.isNeeded(job)) {
+            return SplitTransaction.begin(job);
+        }
         JobState state = mayWait(job) ? runOrWait(job, reply) : driver.runHere(job, job.origin(), reply);
         if (execution.overlay.hasDeferred() && mayBeAwaited(job)) {
             // As in Redis, waiting clients are served before the next command.

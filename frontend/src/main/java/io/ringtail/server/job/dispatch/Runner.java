@@ -111,7 +111,7 @@ final class Runner implements StepRunner {
         }
         job.client().letGo();
         call.startClock();
-        long nanos = call.clockNanos() - startNanos - followersNanos;
+        long nanos = call.clockNanos() - startNanos - followersNanos + job.awaitedNanos();
         context.count(job, countedAs, command, job.request(), nanos, reply.mark() - mark, error);
         if (job.queued() != null) {
             MonitorFeed.send(services, job.session(), job.request());

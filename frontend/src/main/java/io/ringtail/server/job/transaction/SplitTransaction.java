@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction of a cluster with commands about the client's node or connection, such as {@code INFO}, {@code CONFIG}
- * and {@code CLIENT}. Any node may commit a transaction, and only the client's node can answer these commands.
+ * and {@code CLIENT}. Any node may commit a transaction, and only the client's node can answer these commands. A node
+ * alone splits a transaction too if it has a search, which cannot wait within a run of {@code EXEC}.
  *
  * <p>So the commands on data go first, as a transaction of their own. If that is committed, the others run here in
  * their order, on the event loop or on a worker as each needs. {@code EXEC} is run again for each of these steps.
@@ -37,6 +38,9 @@ public final class SplitTransaction implements Parts {
     private final List<byte[]> replies = new ArrayList<>();
     /** To {@link #onData}; null until it has come. */
     private byte @Nullable [] answer;
+
+    /** The step that has begun, and has no reply yet. */
+    private @Nullable Job awaiting;
 
     private Iterator<byte[]> answers = List.<byte[]>of().iterator();
 
@@ -125,7 +129,13 @@ public final class SplitTransaction implements Parts {
                 // A postponed command goes back to the event loop.
                 return isOnWorker ? Wait.POSTPONED : Wait.FOR_WORKER;
             } else {
-                replies.add(run(context, runner, job.step(command, request, session.database())));
+                Job step = awaiting != null ? awaiting : job.step(command, request, session.database());
+                byte[] stepReply = run(context, runner, step);
+                awaiting = stepReply == null ? step : null;
+                if (stepReply == null) {
+                    return Wait.CALLBACK;
+                }
+                replies.add(stepReply);
             }
             MonitorFeed.send(context.services(), session, request);
         }
@@ -136,7 +146,8 @@ public final class SplitTransaction implements Parts {
         return JobState.ANSWERED;
     }
 
-    private byte[] run(RunContext context, StepRunner runner, Job step) {
+    /** Null if the step waits for other threads, which will resume the transaction. */
+    private byte @Nullable [] run(RunContext context, StepRunner runner, Job step) {
         Command command = step.command();
         if (isHello(command)) {
             byte[] ignored = answers.next();
@@ -151,6 +162,9 @@ public final class SplitTransaction implements Parts {
             return out.takeBytes();
         }
         if (!runner.runStep(step, out)) {
+            if (command.has(CommandFlag.AWAITS)) {
+                return null;
+            }
             out.error("TRYAGAIN " + command.fullName() + " cannot wait in a transaction; the other commands were run");
         }
         return out.takeBytes();

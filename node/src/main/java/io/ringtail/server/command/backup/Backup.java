@@ -33,6 +33,7 @@ public record Backup(long throughMillis, boolean isPartial, List<State> states, 
 
         public boolean isLike(State other) {
             return topology.keyspaces().equals(other.topology.keyspaces())
+                    && topology.catalog().equals(other.topology.catalog())
                     && Arrays.equals(functions, other.functions)
                     && Arrays.equals(users, other.users);
         }

@@ -8,6 +8,7 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreBackups.Item;
 import io.ringtail.server.command.Call;
@@ -85,7 +86,8 @@ public final class BackupCommands {
         MessageWriter out = new MessageWriter().beginBare().writeLong(store.nodeId());
         boolean hasSecret = services.configuration().differs(Settings.CLUSTER_SECRET);
         byte[] users = WithheldSecret.withhold(services.data().users().read(), hasSecret);
-        new Backup.State(millis, node.ring().topology(), services.data().functions().read(), users).write(out);
+        Topology topology = node.ring().topology().withCatalog(node.catalog().current());
+        new Backup.State(millis, topology, services.data().functions().read(), users).write(out);
         call.reply().bulk(out.toByteArray());
     }
 

@@ -1,0 +1,43 @@
+package io.ringtail.server.job;
+
+import io.ringtail.cluster.view.Pause;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** Work of other threads that a job waits for. It resumes the job once. Confined to the job's event loop. */
+final class AwaitedWork {
+    private final long startNanos = System.nanoTime();
+
+    /** Null once the result is taken, which may be large. */
+    private @Nullable CompletableFuture<byte[]> result;
+
+    private boolean hasWaited;
+    private long nanos;
+
+    AwaitedWork(CompletableFuture<byte[]> result, Job.Host host) {
+        this.result = result;
+        var unused = result.whenComplete((_, _) -> host.resumeSoon());
+    }
+
+    byte[] take() {
+        CompletableFuture<byte[]> taken = Objects.requireNonNull(result);
+        // Even a result that is there at once waits for its resume, which would hit the next job otherwise.
+        if (!hasWaited || !taken.isDone()) {
+            hasWaited = true;
+            throw Pause.CALLBACK.restart();
+        }
+        result = null;
+        nanos = System.nanoTime() - startNanos;
+        try {
+            return taken.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    long nanos() {
+        return nanos;
+    }
+}
