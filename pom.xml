@@ -32,6 +32,7 @@
     <module>types</module>
     <module>commands</module>
     <module>frontend</module>
+    <module>indexing</module>
     <module>monitoring</module>
     <module>node</module>
     <module>tools</module>
@@ -133,6 +134,7 @@
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-types</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-indexing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-monitoring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

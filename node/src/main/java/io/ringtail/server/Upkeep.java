@@ -1,11 +1,13 @@
 package io.ringtail.server;
 
+import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.server.cache.EvictCommand;
 import io.ringtail.server.cache.Evictor;
 import io.ringtail.server.checkpoint.CheckpointCommand;
 import io.ringtail.server.checkpoint.Checkpointer;
 import io.ringtail.server.command.cluster.RingCommands;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.config.Setting;
@@ -14,6 +16,8 @@ import io.ringtail.server.health.Health;
 import io.ringtail.server.net.Listener;
 import io.ringtail.server.orphan.CollectCommand;
 import io.ringtail.server.orphan.OrphanCollector;
+import io.ringtail.server.search.command.SearchCommands;
+import io.ringtail.server.search.command.SearchContext;
 import io.ringtail.server.sentinel.Sentinel;
 import io.ringtail.server.status.ClusterStatus;
 import io.ringtail.server.status.Reporter;
@@ -27,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server does besides answering clients: reports, eviction, orphans, checkpoints, health, the console, metrics and the Sentinel. Only
+ * What a server does besides answering clients: search, reports, eviction, orphans, checkpoints, health, the console, metrics and the Sentinel. Only
  * wires them. Called by the thread that starts the server, in the order of the methods.
  */
 final class Upkeep {
@@ -39,6 +43,7 @@ final class Upkeep {
     private volatile @Nullable WebServer web;
     private volatile @Nullable Health health;
     private volatile @Nullable Sentinel sentinel;
+    private volatile @Nullable SearchResources search;
 
     void register(Services services) {
         health = new Health(services);
@@ -48,6 +53,12 @@ final class Upkeep {
         EvictCommand.register(services.table(), services);
         CollectCommand.register(services.table());
         CheckpointCommand.register(services.table());
+        SearchCommands.register(services.table(), () -> searchOf(services));
+    }
+
+    private SearchContext searchOf(Services services) {
+        ClusterNode ignored = NodeIds.member(services);
+        return Objects.requireNonNull(search).search.context();
     }
 
     /** Before the node starts, so that a port that is taken does not end a node that has just joined. */
@@ -56,6 +67,7 @@ final class Upkeep {
         if (cluster != null) {
             Survey survey = new Survey(cluster.node());
             health().compareWith(cluster.node(), survey);
+            search = new SearchResources(services, cluster.node(), listener.ownCommands());
             ofNode = new OfNode(
                     new Reporter(services, cluster, survey),
                     new Evictor(services, cluster.node(), survey, listener.ownCommands()),
@@ -116,6 +128,9 @@ final class Upkeep {
         }
         if (web != null) {
             web.close();
+        }
+        if (search != null) {
+            search.close();
         }
         if (ofNode != null) {
             ofNode.checkpointer.stop();

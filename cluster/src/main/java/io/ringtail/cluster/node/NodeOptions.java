@@ -25,7 +25,7 @@ public record NodeOptions(
     public static final long DEFAULT_STREAM_BYTES_PER_SECOND = 50L << 20;
     public static final int DEFAULT_HELD_ELEMENTS_MAX = 128;
 
-    Set<Flaw> flaws() {
+    public Set<Flaw> flaws() {
         return quorums.flaws();
     }
 }

@@ -179,5 +179,11 @@ public enum Flaw {
     REPLACED_OUT_OF_ORDER,
 
     /** A follower passes on the answers that came with a proposal, although it has not accepted the proposal. */
-    REPLY_BEFORE_ACCEPTANCE
+    REPLY_BEFORE_ACCEPTANCE,
+    /** A replica searches its index without asking other replicas what has changed. */
+    SEARCH_WITHOUT_CATCHING_UP,
+    /** A replica relies on its position in another one's change list, without fetching what came before it. */
+    POSITION_WITHOUT_REPAIR,
+    /** An index is committed before the commit log is synced, so a power cut leaves it ahead of the store. */
+    INDEX_AHEAD_OF_LOG
 }

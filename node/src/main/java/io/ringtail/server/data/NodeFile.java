@@ -42,6 +42,14 @@ public record NodeFile(FileSystem files, Path directory, long nodeId, String nam
         return new NodeFile(files, directory, nodeId, "users", "RUSR", true);
     }
 
+    public static NodeFile indexed(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "search-indexed", "RIXD", false);
+    }
+
+    public static NodeFile followed(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "search-followed", "RFOL", false);
+    }
+
     static NodeFile peers(FileSystem files, Path directory, long nodeId) {
         return new NodeFile(files, directory, nodeId, "peers", "RPEE", true);
     }

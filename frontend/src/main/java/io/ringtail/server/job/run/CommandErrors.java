@@ -7,6 +7,7 @@ import io.ringtail.server.command.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The words of the errors that concern a command as such. Pure; of what a client sent at most 128 bytes come back, on
@@ -14,6 +15,9 @@ import java.util.Locale;
  */
 public final class CommandErrors {
     private static final int MAX_ECHO_BYTES = 128;
+
+    private static final Pattern LEFT_OUT_OF_SEARCH = Pattern.compile(
+            "(?i)ft\\.(config|dict(add|del|dump)|explain(cli)?|hybrid|profile|spellcheck|sug(add|del|get|len)|syn(dump|update))");
 
     private CommandErrors() {}
 
@@ -23,6 +27,10 @@ public final class CommandErrors {
     }
 
     public static String unknownCommand(Request request) {
+        String name = new String(request.array(), request.offset(0), Math.min(request.size(0), MAX_ECHO_BYTES), StandardCharsets.ISO_8859_1);
+        if (LEFT_OUT_OF_SEARCH.matcher(name).matches()) {
+            return "ERR unknown command '" + name + "': Ringtail's search does not support it";
+        }
         StringBuilder arguments = new StringBuilder();
         BitSet secrets = SecretArguments.of(request);
         for (int i = 1; i < request.count() && arguments.length() < MAX_ECHO_BYTES; i++) {

@@ -1,0 +1,79 @@
+package io.ringtail.server.search.catalog;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.IndexCatalog;
+import io.ringtail.cluster.topology.IndexEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The indexes that are in force at this node: those of the catalog that no {@code FLUSHDB} has made void. Safe for
+ * concurrent use.
+ */
+public final class Indexes {
+    private record Parsed(IndexCatalog catalog, List<SearchIndex> indexes) {}
+
+    private final ClusterNode node;
+    private volatile Parsed parsed = new Parsed(IndexCatalog.EMPTY, List.of());
+
+    public Indexes(ClusterNode node) {
+        this.node = node;
+    }
+
+    public long version() {
+        return node.catalog().current().version();
+    }
+
+    public List<SearchIndex> all() {
+        return withVoid().stream().filter(index -> !isVoid(index.entry())).toList();
+    }
+
+    /** By its name, or else by an alias. */
+    public @Nullable SearchIndex find(int database, String name) {
+        SearchIndex aliased = null;
+        for (SearchIndex index : withVoid()) {
+            IndexEntry entry = index.entry();
+            if (entry.database() == database && entry.name().equals(name) && !isVoid(entry)) {
+                return index;
+            }
+            aliased =
+                    entry.database() == database && entry.aliases().contains(name) && !isVoid(entry) ? index : aliased;
+        }
+        return aliased;
+    }
+
+    public @Nullable SearchIndex find(long id) {
+        for (SearchIndex index : withVoid()) {
+            if (index.id() == id && !isVoid(index.entry())) {
+                return index;
+            }
+        }
+        return null;
+    }
+
+    public boolean isVoid(IndexEntry entry) {
+        return Long.compareUnsigned(entry.createdHlc(), node.store().floor(entry.database())) <= 0;
+    }
+
+    /** Each definition is parsed once. Two threads may both do that for a new catalog, with equal results. */
+    private List<SearchIndex> withVoid() {
+        Parsed known = parsed;
+        IndexCatalog catalog = node.catalog().current();
+        if (known.catalog != catalog) {
+            Map<Long, SearchIndex> byId = new HashMap<>();
+            known.indexes.forEach(index -> byId.put(index.id(), index));
+            known = new Parsed(
+                    catalog,
+                    catalog.entries().stream()
+                            .map(entry -> byId.get(entry.id()) instanceof SearchIndex same
+                                            && same.entry().createdHlc() == entry.createdHlc()
+                                    ? same.with(entry)
+                                    : SearchIndex.of(entry))
+                            .toList());
+            parsed = known;
+        }
+        return known.indexes;
+    }
+}

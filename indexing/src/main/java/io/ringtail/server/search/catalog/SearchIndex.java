@@ -1,0 +1,40 @@
+package io.ringtail.server.search.catalog;
+
+import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.engine.changes.WatchedPrefixes;
+import io.ringtail.search.schema.IndexDefinition;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * One index of the catalog, with its parsed definition. Immutable.
+ *
+ * @param prefixes tells which keys belong to it
+ */
+public record SearchIndex(IndexEntry entry, IndexDefinition definition, WatchedPrefixes prefixes) {
+    static SearchIndex of(IndexEntry entry) {
+        List<byte[]> words = entry.words().stream().map(IndexEntry::bytes).toList();
+        return new SearchIndex(
+                entry,
+                IndexDefinition.parse(shown(entry.name()), words),
+                new WatchedPrefixes(entry.id(), entry.watchedPrefixes()));
+    }
+
+    /** A name of the catalog as text for people. */
+    public static String shown(String name) {
+        return new String(IndexEntry.bytes(name), StandardCharsets.UTF_8);
+    }
+
+    public long id() {
+        return entry.id();
+    }
+
+    /** Of its directory. The time tells it from an index of another cluster that has the same id. */
+    public String fileName() {
+        return entry.id() + "-" + Long.toHexString(entry.createdHlc());
+    }
+
+    SearchIndex with(IndexEntry withOtherAliases) {
+        return new SearchIndex(withOtherAliases, definition, prefixes);
+    }
+}

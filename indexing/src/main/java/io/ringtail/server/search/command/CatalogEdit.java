@@ -1,0 +1,119 @@
+package io.ringtail.server.search.command;
+
+import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.server.search.catalog.SearchIndex;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one command does to the list of indexes of one database. Texts of errors are those that programs compare. Confined
+ * to one attempt of the proposer.
+ */
+final class CatalogEdit {
+    private final List<IndexEntry> entries;
+    private final int database;
+
+    /** The id of an index that this edit defines. */
+    private final long nextId;
+
+    /** @param entries without void ones */
+    CatalogEdit(List<IndexEntry> entries, int database, long nextId) {
+        this.entries = new ArrayList<>(entries);
+        this.database = database;
+        this.nextId = nextId;
+    }
+
+    List<IndexEntry> entries() {
+        return entries;
+    }
+
+    void create(String name, IndexDefinition definition, long createdHlc, long nowMillis) {
+        if (named(name) != null) {
+            throw new SearchException("Index already exists");
+        }
+        entries.add(entry(name, List.of(), createdHlc, nowMillis, definition));
+    }
+
+    /** @param known the index as the client's node knows it */
+    void alter(SearchIndex known, IndexDefinition altered, long nowMillis) {
+        IndexEntry old = require(known);
+        if (old.id() != known.id()) {
+            throw new SearchException("TRYAGAIN the index has just been altered by another client");
+        }
+        entries.set(entries.indexOf(old), entry(old.name(), old.aliases(), old.createdHlc(), nowMillis, altered));
+    }
+
+    void drop(SearchIndex known) {
+        entries.remove(require(known));
+    }
+
+    void addAlias(String alias, SearchIndex known) {
+        if (aliased(alias) != null) {
+            throw new SearchException("Alias already exists");
+        }
+        IndexEntry old = require(known);
+        entries.set(
+                entries.indexOf(old),
+                old.withAliases(
+                        Stream.concat(old.aliases().stream(), Stream.of(alias)).toList()));
+    }
+
+    /** Returns false if there is no such alias. */
+    boolean removeAlias(String alias) {
+        IndexEntry old = aliased(alias);
+        if (old != null) {
+            entries.set(
+                    entries.indexOf(old),
+                    old.withAliases(old.aliases().stream()
+                            .filter(each -> !each.equals(alias))
+                            .toList()));
+        }
+        return old != null;
+    }
+
+    /** The permissions were checked for this index, and not for a later one of its name. */
+    private IndexEntry require(SearchIndex known) {
+        IndexEntry found = named(known.entry().name());
+        if (found == null || found.createdHlc() != known.entry().createdHlc()) {
+            throw new SearchException(DefinitionCommands.UNKNOWN_TO_DROP);
+        }
+        return found;
+    }
+
+    private @Nullable IndexEntry named(String name) {
+        return find(entry -> entry.name().equals(name));
+    }
+
+    private @Nullable IndexEntry aliased(String alias) {
+        return find(entry -> entry.aliases().contains(alias));
+    }
+
+    private @Nullable IndexEntry find(Predicate<IndexEntry> test) {
+        return entries.stream()
+                .filter(entry -> entry.database() == database && test.test(entry))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private IndexEntry entry(
+            String name, List<String> aliases, long createdHlc, long nowMillis, IndexDefinition definition) {
+        return new IndexEntry(
+                nextId,
+                database,
+                name,
+                aliases,
+                createdHlc,
+                nowMillis,
+                texts(definition.prefixes()),
+                texts(definition.words()));
+    }
+
+    private static List<String> texts(List<byte[]> words) {
+        return words.stream().map(IndexEntry::text).toList();
+    }
+}

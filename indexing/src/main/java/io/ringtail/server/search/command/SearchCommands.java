@@ -1,0 +1,139 @@
+package io.ringtail.server.search.command;
+
+import static io.ringtail.server.command.CommandFlag.AWAITS;
+import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
+
+import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.search.catalog.SearchIndex;
+import io.ringtail.server.search.query.CursorRequest;
+import io.ringtail.server.search.query.SearchRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The table of the {@code FT.*} commands, and those of them that read. Safe for concurrent use. */
+public final class SearchCommands {
+    /** Begins the work of a command. It runs on an event loop, so it must not wait. */
+    private interface Starter {
+        CompletableFuture<byte[]> begin(SearchContext context, Call call);
+    }
+
+    private final CommandTable table;
+    private final Supplier<SearchContext> context;
+
+    private SearchCommands(CommandTable table, Supplier<SearchContext> context) {
+        this.table = table;
+        this.context = context;
+    }
+
+    /** @param context is asked for when a command runs */
+    public static void register(CommandTable table, Supplier<SearchContext> context) {
+        SearchCommands commands = new SearchCommands(table, context);
+        table.addGroup("search", _ -> {
+            commands.addDefinitions();
+            commands.addQueries();
+        });
+    }
+
+    private void addDefinitions() {
+        add("ft.create", -5, DefinitionCommands::create)
+                .docs(
+                        "1.0.0",
+                        "O(N), N keys of a node, in the background",
+                        "Creates an index of hashes or JSON documents.",
+                        "index [ON HASH|JSON] [PREFIX count prefix [prefix ...]] [option ...] SCHEMA field [field"
+                                + " ...]");
+        add("ft.alter", -5, DefinitionCommands::alter)
+                .docs(
+                        "1.0.0",
+                        "O(N), N keys of a node, in the background",
+                        "Adds fields to an index.",
+                        "index SCHEMA ADD field [field ...]");
+        add("ft.dropindex", -2, DefinitionCommands::dropIndex)
+                .docs("2.0.0", "O(1), or O(N) with DD", "Drops an index, and with DD its keys.", "index [DD]");
+        add("ft.drop", -2, DefinitionCommands::dropOfOld)
+                .docs("1.0.0", "O(N), or O(1) with KEEPDOCS", "Drops an index and its keys.", "index [KEEPDOCS]");
+        add("ft.aliasadd", 3, DefinitionCommands::addAlias)
+                .docs("1.0.0", "O(1)", "Gives an index another name.", "alias index");
+        add("ft.aliasupdate", 3, DefinitionCommands::updateAlias)
+                .docs("1.0.0", "O(1)", "Adds an alias, or moves it to another index.", "alias index");
+        add("ft.aliasdel", 2, DefinitionCommands::deleteAlias).docs("1.0.0", "O(1)", "Removes an alias.", "alias");
+    }
+
+    private void addQueries() {
+        add("ft.search", -3, (of, call) -> ask(of, call, SearchRequest.Kind.SEARCH))
+                .docs("1.0.0", "O(N), N matches", "Searches an index.", "index query [option ...]");
+        add("ft.aggregate", -3, (of, call) -> ask(of, call, SearchRequest.Kind.AGGREGATE))
+                .docs(
+                        "1.1.0",
+                        "O(N), N matches",
+                        "Groups, sorts and transforms the matches of a query.",
+                        "index query [step ...]");
+        add("ft.tagvals", 3, (of, call) -> ask(of, call, SearchRequest.Kind.TAGVALS))
+                .docs("1.0.0", "O(N), N tags", "Lists the tags of a field.", "index field");
+        add("ft.info", 2, (of, call) -> ask(of, call, SearchRequest.Kind.INFO))
+                .docs("1.0.0", "O(1)", "Describes an index.", "index");
+        add("ft.cursor", -4, SearchCommands::cursor)
+                .docs(
+                        "1.1.0",
+                        "O(N), N rows answered",
+                        "Reads further rows of an aggregation, or ends it.",
+                        "READ|DEL index cursor [COUNT count]");
+        table.add("ft._list", 1, this::list).flags(NOSCRIPT).docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
+    }
+
+    private Command add(String name, int arity, Starter starter) {
+        return table.add(name, arity, call -> answer(call, starter)).flags(AWAITS, NOSCRIPT);
+    }
+
+    private void answer(Call call, Starter starter) {
+        try {
+            byte[] reply = call.job().await(() -> starter.begin(context.get(), call));
+            call.reply().raw(reply, 0, reply.length);
+        } catch (SearchException e) {
+            throw new CommandException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static CompletableFuture<byte[]> ask(SearchContext context, Call call, SearchRequest.Kind kind) {
+        SearchRequest request = new SearchRequest(
+                kind,
+                SearchContext.name(call, 1),
+                SearchContext.words(call, 2),
+                call.execution().client().readLevel(),
+                call.reply().protocolVersion());
+        return context.searches().run(request, context.require(call, 1, request::unknownIndex));
+    }
+
+    private static CompletableFuture<byte[]> cursor(SearchContext context, Call call) {
+        boolean deletes = call.is(1, "DEL");
+        if (!deletes && !call.is(1, "READ")) {
+            throw new SearchException("Unknown subcommand");
+        }
+        long id = call.integer(3, 0, "Bad cursor ID");
+        boolean hasCount = !deletes && call.count() == 6 && call.is(4, "COUNT");
+        if (call.count() > 4 && !hasCount) {
+            throw CommandException.SYNTAX;
+        }
+        int count = hasCount ? Math.clamp(call.integer(5, 0, "Bad value for COUNT"), 0, Integer.MAX_VALUE) : 0;
+        SearchIndex index = context.require(call, 2, () -> new SearchException(call.quoted(2) + ": no such index"));
+        return context.searches()
+                .run(new CursorRequest(
+                        id, index.id(), deletes, count, call.reply().protocolVersion()));
+    }
+
+    private void list(Call call) {
+        SearchContext of = context.get();
+        List<SearchIndex> shown = of.indexes().all().stream()
+                .filter(index ->
+                        index.entry().database() == call.database() && of.mayUse(call, index.definition(), false))
+                .toList();
+        call.reply().setHeader(shown.size());
+        shown.forEach(index -> call.reply().bulk(IndexEntry.bytes(index.entry().name())));
+    }
+}

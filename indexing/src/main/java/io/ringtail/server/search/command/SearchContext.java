@@ -1,0 +1,66 @@
+package io.ringtail.server.search.command;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.server.command.Call;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.search.catalog.Indexes;
+import io.ringtail.server.search.catalog.Placements;
+import io.ringtail.server.search.catalog.SearchIndex;
+import io.ringtail.server.search.query.Searches;
+import io.ringtail.server.security.Security;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * What the {@code FT.*} commands work on, and the steps that they share. Safe for concurrent use.
+ *
+ * @param hasLucene false in a program that embeds a node and has not asked for search
+ */
+public record SearchContext(
+        Services services,
+        ClusterNode node,
+        Indexes indexes,
+        Placements placements,
+        Searches searches,
+        OwnCommands own,
+        boolean hasLucene) {
+    static String name(Call call, int index) {
+        return IndexEntry.text(call.bytes(index));
+    }
+
+    static List<byte[]> words(Call call, int first) {
+        return IntStream.range(first, call.count()).mapToObj(call::bytes).toList();
+    }
+
+    /** The index that an argument names. The user must be allowed to read all its keys, since even a total tells of them. */
+    SearchIndex require(Call call, int argument, Supplier<SearchException> unknown) {
+        SearchIndex index = indexes.find(call.database(), name(call, argument));
+        if (index == null) {
+            throw unknown.get();
+        }
+        checkKeys(call, index.definition(), false);
+        return index;
+    }
+
+    void checkKeys(Call call, IndexDefinition definition, boolean writes) {
+        if (!mayUse(call, definition, writes)) {
+            throw new CommandException(services.security().refusalOfIndex(call.caller(), definition.name()));
+        }
+    }
+
+    boolean mayUse(Call call, IndexDefinition definition, boolean writes) {
+        return !call.caller().isRestricted()
+                || Security.mayUse(
+                        call.caller(),
+                        services.table().require(call.request()),
+                        call.request(),
+                        definition.prefixes(),
+                        writes);
+    }
+}

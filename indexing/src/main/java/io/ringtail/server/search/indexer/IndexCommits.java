@@ -1,0 +1,91 @@
+package io.ringtail.server.search.indexer;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.engine.changes.ChangePosition;
+import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.server.config.SmallFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Commits the indexes of a node, and keeps the position in the change list from which a restart goes on. Confined to the
+ * indexer.
+ *
+ * <p>The order makes a crash harmless. First the commit log is synced, so that no index is ahead of the store. Then the
+ * indexes are committed. The position is stored last, so that no index is behind it.
+ */
+final class IndexCommits {
+    /** A restart does the work since the last commit again, with code that is not compiled yet. */
+    private static final long WORK_NANOS_MAX = 1_500_000_000L;
+
+    private final ClusterNode node;
+    private final SmallFile file;
+    private final long intervalNanos;
+    private ChangePosition stored = ChangePosition.NONE;
+    private long workNanos;
+    private long lastNanos;
+    private boolean isUrgent;
+
+    IndexCommits(ClusterNode node, SmallFile file, long intervalMillis, long nowNanos) {
+        this.node = node;
+        this.file = file;
+        intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+        lastNanos = nowNanos;
+    }
+
+    /** A file that is missing or damaged gives a broken position, so all keys are scanned. */
+    ChangePosition load() throws IOException {
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(file.read());
+            stored = bytes.remaining() == 2 * Long.BYTES
+                    ? new ChangePosition(bytes.getLong(), bytes.getLong())
+                    : ChangePosition.NONE;
+        } catch (CorruptionException e) {
+            stored = ChangePosition.NONE;
+        }
+        return stored;
+    }
+
+    void worked(long nanos) {
+        workNanos += nanos;
+    }
+
+    void commitSoon() {
+        isUrgent = true;
+    }
+
+    boolean isDue(long nowNanos) {
+        return isUrgent || workNanos >= WORK_NANOS_MAX || nowNanos - lastNanos >= intervalNanos;
+    }
+
+    /** Does nothing while a key is unreadable, because a restart would not know of that key. */
+    void commit(Collection<OpenIndex> indexes, ChangePosition position, long nowNanos) throws IOException {
+        if (indexes.stream().anyMatch(OpenIndex::hasUnreadable)) {
+            return;
+        }
+        List<OpenIndex> changed =
+                indexes.stream().filter(OpenIndex::needsCommit).toList();
+        if (!changed.isEmpty() || !position.equals(stored)) {
+            if (!node.options().flaws().contains(Flaw.INDEX_AHEAD_OF_LOG)) {
+                long ignored = node.store().append();
+                node.store().awaitDurable();
+            }
+            node.store().changeList().sync();
+            for (OpenIndex index : changed) {
+                index.commit();
+            }
+            file.write(ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(position.mark())
+                    .putLong(position.offset())
+                    .array());
+            stored = position;
+        }
+        workNanos = 0;
+        lastNanos = nowNanos;
+        isUrgent = false;
+    }
+}

@@ -1,0 +1,231 @@
+package io.ringtail.server.search.indexer;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.engine.changes.ChangePage;
+import io.ringtail.protocol.Printable;
+import io.ringtail.search.content.Content;
+import io.ringtail.search.content.DocumentId;
+import io.ringtail.search.index.LocalIndex;
+import io.ringtail.server.command.CommandException;
+import io.ringtail.server.search.catalog.IndexPlacement;
+import io.ringtail.server.search.catalog.SearchIndex;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One index at this node, and how far it equals the store. The {@link Indexer} changes it. Any thread may call the
+ * public methods.
+ */
+public final class OpenIndex {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenIndex.class);
+    private static final String SCANNED = "scanned";
+    private static final String NODE = "node";
+    private static final int EXPIRED_AT_ONCE_MAX = 256;
+    private static final int IDLE_SECONDS_MIN = 2;
+
+    /** A key that stays unreadable for so long is left out until it changes again, so that it holds up no search. */
+    private static final long UNREADABLE_MILLIS_MAX = 10_000;
+
+    private final SearchIndex index;
+    private final LocalIndex local;
+    private final ClusterNode node;
+
+    /** The partitions in which it has a document for each key, as far as the change list is read. Replaced, not changed. */
+    private volatile BitSet scanned;
+
+    /** Searches see all changes up to here; null while they may not. */
+    private volatile ChangePage.@Nullable End shown;
+
+    /** Whether the index is new, and this run has not built it yet. */
+    private volatile boolean isInFirstScan;
+
+    /** Whether it may have documents that no scan has checked since its last commit or its broken position. */
+    private boolean mayHaveStale;
+
+    private int idleSeconds;
+
+    /** Since when each of some keys cannot be read. */
+    private final Map<ByteBuffer, Long> unreadable = new LinkedHashMap<>();
+
+    OpenIndex(SearchIndex index, LocalIndex local, ClusterNode node, boolean isNew) {
+        isInFirstScan = isNew;
+        this.index = index;
+        this.local = local;
+        this.node = node;
+        if (local.discarded() instanceof String why) {
+            LOG.warn(
+                    "the index {} is built again: {}",
+                    Printable.line(index.definition().name()),
+                    why);
+        }
+        Map<String, String> notes = local.committed();
+        mayHaveStale = !notes.isEmpty();
+        // Files that were copied from another node follow another change list.
+        scanned = Long.toString(node.selfId()).equals(notes.get(NODE))
+                ? BitSet.valueOf(HexFormat.of().parseHex(notes.getOrDefault(SCANNED, "")))
+                : new BitSet();
+    }
+
+    public SearchIndex index() {
+        return index;
+    }
+
+    public LocalIndex local() {
+        return local;
+    }
+
+    /** Those of some partitions that a scan has yet to go over. */
+    public BitSet unscannedOf(BitSet partitions) {
+        BitSet left = (BitSet) partitions.clone();
+        left.andNot(scanned);
+        return left;
+    }
+
+    /** Only during its first scan may an index answer for keys that it has not seen yet, as in Redis. */
+    public boolean isInFirstScan() {
+        return isInFirstScan;
+    }
+
+    /** The end of the change list, if a search would see all changes and expiries now; otherwise null. */
+    public ChangePage.@Nullable End currentEnd() {
+        ChangePage.End end = shown;
+        return end != null
+                        && node.store().changeList().endsAt(end)
+                        && local.nextExpiryMillis() > node.clock().nowMillis()
+                ? end
+                : null;
+    }
+
+    // ---- for the indexer
+
+    void noteBuilt() {
+        isInFirstScan = false;
+        mayHaveStale = false;
+    }
+
+    boolean mayHaveStale() {
+        return mayHaveStale;
+    }
+
+    boolean isScanned(int partition) {
+        return scanned.get(partition);
+    }
+
+    /** Searches have to be shown the documents of the scan before they rely on them. */
+    void noteScanned(int partition) {
+        shown = null;
+        BitSet more = (BitSet) scanned.clone();
+        more.set(partition);
+        scanned = more;
+    }
+
+    void scanAgain() throws IOException {
+        scanned = new BitSet();
+        // The scan looks for documents whose keys are gone among those that were shown.
+        local.refresh();
+        mayHaveStale = local.statistics().documents() > 0;
+    }
+
+    /** Forgets all other partitions. Returns whether it had scanned any of them. */
+    boolean retain(Ring ring, BitSet partitions) throws IOException {
+        BitSet kept = (BitSet) scanned.clone();
+        kept.and(partitions);
+        boolean hasLost = !kept.equals(scanned);
+        scanned = kept;
+        local.retainSlots(IndexPlacement.slotsOf(ring, partitions));
+        return hasLost;
+    }
+
+    /** Makes the document of a key what the store holds now. */
+    void update(KeyReader reader, byte[] id) throws IOException {
+        idleSeconds = 0;
+        long nowMillis = node.clock().nowMillis();
+        try {
+            Content content = reader.read(index, id, index.definition().indexed());
+            local.update(id, content == null || isSkipped(content) ? null : content, nowMillis);
+        } catch (KeyReader.UnreadableException e) {
+            if (nowMillis - unreadable.computeIfAbsent(ByteBuffer.wrap(id), _ -> nowMillis) < UNREADABLE_MILLIS_MAX) {
+                return;
+            }
+            leaveOut(id, e, nowMillis);
+        } catch (CommandException e) {
+            leaveOut(id, e, nowMillis);
+        }
+        unreadable.remove(ByteBuffer.wrap(id));
+    }
+
+    /** The time of the write decides, and not whether this node was there, so that all replicas index the same keys. */
+    private boolean isSkipped(Content content) {
+        return index.definition().skipsInitialScan()
+                && Long.compareUnsigned(content.writtenHlc(), index.entry().createdHlc()) <= 0;
+    }
+
+    private void leaveOut(byte[] id, Exception cause, long nowMillis) throws IOException {
+        LOG.warn(
+                "the index {} leaves out the key {}: {}",
+                Printable.line(index.definition().name()),
+                Printable.line(new String(DocumentId.key(id), StandardCharsets.UTF_8)),
+                cause.getMessage());
+        local.update(id, null, nowMillis);
+    }
+
+    /** Reads keys again that were unreadable or have expired. Returns whether none of either is left. */
+    boolean updateDue(KeyReader reader) throws IOException {
+        for (ByteBuffer id : List.copyOf(unreadable.keySet())) {
+            update(reader, id.array());
+        }
+        long nowMillis = node.clock().nowMillis();
+        if (local.nextExpiryMillis() > nowMillis) {
+            return unreadable.isEmpty();
+        }
+        shown = null;
+        List<byte[]> expired = local.expired(nowMillis, EXPIRED_AT_ONCE_MAX);
+        for (byte[] id : expired) {
+            update(reader, id);
+        }
+
+        return expired.size() < EXPIRED_AT_ONCE_MAX && unreadable.isEmpty();
+    }
+
+    boolean hasUnreadable() {
+        return !unreadable.isEmpty();
+    }
+
+    /** @param end of the change list, if the indexer has read it so far */
+    void show(ChangePage.@Nullable End end) throws IOException {
+        local.refresh();
+        shown = end;
+    }
+
+    /** Called once a second. */
+    void maybeRest() throws IOException {
+        if (idleSeconds < IDLE_SECONDS_MIN) {
+            idleSeconds++;
+        } else {
+            local.rest();
+        }
+    }
+
+    boolean needsCommit() {
+        return local.hasUncommitted() || !notes().equals(local.committed());
+    }
+
+    void commit() throws IOException {
+        local.commit(notes());
+    }
+
+    private Map<String, String> notes() {
+        return Map.of(
+                NODE, Long.toString(node.selfId()), SCANNED, HexFormat.of().formatHex(scanned.toByteArray()));
+    }
+}

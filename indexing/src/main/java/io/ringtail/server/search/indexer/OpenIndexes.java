@@ -1,0 +1,144 @@
+package io.ringtail.server.search.indexer;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.search.index.IndexHome;
+import io.ringtail.server.search.catalog.Indexes;
+import io.ringtail.server.search.catalog.SearchIndex;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens and closes this node's indexes as the catalog and the ring change. The {@link Indexer} changes it. Any thread may
+ * call the public methods.
+ */
+public final class OpenIndexes {
+    private final ClusterNode node;
+    private final Indexes indexes;
+    private final Supplier<IndexHome> homeSource;
+    private final long startMillis;
+    private final Map<Long, OpenIndex> open = new ConcurrentSkipListMap<>();
+
+    /** Indexes that searches have found damaged. */
+    private final Set<OpenIndex> damaged = ConcurrentHashMap.newKeySet();
+
+    private volatile BitSet stored = new BitSet();
+    private @Nullable Ring ring;
+    private @Nullable IndexHome home;
+    private long newestOpened;
+
+    OpenIndexes(ClusterNode node, Indexes indexes, Supplier<IndexHome> homeSource) {
+        this.node = node;
+        this.indexes = indexes;
+        this.homeSource = homeSource;
+        startMillis = node.clock().nowMillis();
+    }
+
+    public @Nullable OpenIndex find(SearchIndex index) {
+        return open.get(index.id()) instanceof OpenIndex found
+                        && found.index().entry().createdHlc() == index.entry().createdHlc()
+                ? found
+                : null;
+    }
+
+    public Collection<OpenIndex> all() {
+        return open.values();
+    }
+
+    /** The partitions of which this node is a replica, or becomes one. Nobody changes the set. */
+    public BitSet stored() {
+        return stored;
+    }
+
+    /** Has the files of an index deleted, and built anew. */
+    public void discard(OpenIndex index) {
+        damaged.add(index);
+    }
+
+    /** Returns whether an index has lost partitions. That should be committed before the store forgets their keys. */
+    boolean follow() throws IOException {
+        IndexHome files = home();
+        List<SearchIndex> wanted = indexes.all();
+        Set<String> names = wanted.stream().map(SearchIndex::fileName).collect(Collectors.toSet());
+        for (OpenIndex index : List.copyOf(open.values())) {
+            if (damaged.remove(index) || !names.contains(index.index().fileName())) {
+                open.remove(index.index().id());
+                index.local().close();
+                files.delete(index.index().fileName());
+            }
+        }
+        Ring now = node.ring();
+        boolean hasLost = now != ring && followRing(now);
+        for (SearchIndex index : wanted) {
+            if (!open.containsKey(index.id())) {
+                hasLost |= open(index, now);
+            }
+        }
+        return hasLost;
+    }
+
+    /** At the first use it deletes the files of indexes that were dropped while this node was down. */
+    private IndexHome home() throws IOException {
+        if (home == null) {
+            IndexHome made = homeSource.get();
+            for (String name : made.names()) {
+                if (indexes.all().stream().noneMatch(index -> index.fileName().equals(name))) {
+                    made.delete(name);
+                }
+            }
+            home = made;
+        }
+        return home;
+    }
+
+    private boolean followRing(Ring now) throws IOException {
+        BitSet partitions = new BitSet();
+        IntStream.range(0, now.topology().partitions())
+                .filter(partition -> now.stores(node.selfId(), partition))
+                .forEach(partitions::set);
+        stored = partitions;
+        ring = now;
+        boolean hasLost = false;
+        for (OpenIndex index : open.values()) {
+            hasLost |= index.retain(now, partitions);
+        }
+        return hasLost;
+    }
+
+    private boolean open(SearchIndex index, Ring now) throws IOException {
+        boolean isNew = index.entry().definedMillis() >= startMillis && index.id() > newestOpened;
+        OpenIndex opened = new OpenIndex(index, home().open(index.fileName(), index.definition()), node, isNew);
+        newestOpened = Math.max(newestOpened, index.id());
+        open.put(index.id(), opened);
+        return opened.retain(now, stored);
+    }
+
+    /** Drops what is not committed. */
+    void closeAll() throws IOException {
+        IOException failure = null;
+        for (OpenIndex index : List.copyOf(open.values())) {
+            open.remove(index.index().id());
+            try {
+                index.local().close();
+                if (damaged.remove(index)) {
+                    home().delete(index.index().fileName());
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package io.ringtail.server.search.query;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.search.inquiry.Inquiry;
+import io.ringtail.search.inquiry.SearchResult;
+import io.ringtail.server.search.catalog.IndexPlacement;
+import io.ringtail.server.search.catalog.Placements;
+import io.ringtail.server.search.catalog.SearchIndex;
+import io.ringtail.server.search.query.Share.Outcome;
+import io.ringtail.server.search.query.Share.Reason;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request of a client, from the choice of replicas to the reply. Confined to the loop of {@link Searches}.
+ *
+ * <p>Each partition is given to one replica, so each key counts once and totals add up. That replica is this node if it
+ * can be, so with three nodes and three replicas one node answers alone. A replica that is not ready refuses, and the
+ * next round asks another one. If none is ready, the request waits and begins again, until it fails as a whole.
+ */
+final class ScatterGather {
+    private static final long PATIENCE_NANOS = 5_000_000_000L;
+    private static final int PAUSE_MILLIS_MAX = 50;
+
+    /** Programs create an index and search at once. For so long they wait for it, and get no answer from a part of it. */
+    private static final long YOUNG_MILLIS = 5_000;
+
+    private final Searches searches;
+    private final ClusterNode node;
+    private final SearchRequest request;
+    private final IndexEntry named;
+    private final CompletableFuture<byte[]> reply;
+    private final long startNanos;
+
+    private @Nullable ParsedRequest parsed;
+    private final List<byte[]> answers = new ArrayList<>();
+    private final BitSet answered = new BitSet();
+
+    /** The partitions that each member has refused since the last pause. */
+    private final Map<Long, BitSet> refused = new HashMap<>();
+
+    /** The refusal since the last pause that leaves most hope. */
+    private Share.@Nullable Refused mildest;
+
+    private boolean mayBeUnfinished;
+    private int pauses;
+    private int awaited;
+
+    ScatterGather(Searches searches, SearchRequest request, IndexEntry named, CompletableFuture<byte[]> reply) {
+        this.named = named;
+        this.searches = searches;
+        this.request = request;
+        this.reply = reply;
+        node = searches.links.node();
+        startNanos = searches.links.loop().nanoTime();
+    }
+
+    void beginRound() {
+        // The index may have been altered meanwhile. A later one of its name may have keys that the user must not read.
+        SearchIndex index = searches.indexes.find(named.database(), named.name());
+        if (index == null || index.entry().createdHlc() != named.createdHlc()) {
+            reply.completeExceptionally(request.unknownIndex());
+            return;
+        }
+        IndexPlacement placement =
+                searches.placements.of(node.ring(), index.definition().prefixes());
+        String refusal = node.refusal();
+        if (placement == null || refusal != null) {
+            fail(refusal != null ? refusal : Placements.MIXED);
+            return;
+        }
+        ParsedRequest current = parsed;
+        if (current == null || current.index.id() != index.id()) {
+            current = new ParsedRequest(request, index, searches.cursors);
+            parsed = current;
+            answers.clear();
+            answered.clear();
+        }
+        ask(current, placement);
+    }
+
+    private void ask(ParsedRequest current, IndexPlacement placement) {
+        BitSet missing = (BitSet) placement.partitions().clone();
+        missing.andNot(answered);
+        if (missing.isEmpty()) {
+            searches.threads.run(() -> combine(current, answers), this::fail);
+            return;
+        }
+        Map<Long, BitSet> shares = assign(placement, missing);
+        if (!missing.isEmpty()) {
+            startOver(current.index);
+            return;
+        }
+        awaited = shares.size();
+        boolean isOnlyShare = awaited == 1 && answers.isEmpty();
+        shares.forEach((memberId, partitions) -> {
+            Share share =
+                    new Share(request, current.index.id(), placement.ring().epoch(), partitions, mayBeUnfinished);
+            if (memberId != node.selfId()) {
+                searches.messages.ask(memberId, share, outcome -> take(memberId, share, outcome));
+                return;
+            }
+            searches.here.answer(share, current, placement, outcome -> {
+                if (isOnlyShare && outcome instanceof Share.Answered(byte[] bytes)) {
+                    // This is a query thread already, and two hops would cost as much as a simple search.
+                    searches.threads.runHere(() -> combine(current, List.of(bytes)), this::fail);
+                } else {
+                    searches.links.loop().execute(() -> take(memberId, share, outcome));
+                }
+            });
+        });
+    }
+
+    /** Takes the partitions that it gives to members out of the set. */
+    private Map<Long, BitSet> assign(IndexPlacement placement, BitSet missing) {
+        Map<Long, BitSet> shares = new TreeMap<>();
+        Ring ring = placement.ring();
+        for (int member : nearestFirst(ring)) {
+            long memberId = ring.topology().members().get(member).id();
+            if (!missing.isEmpty() && (memberId == node.selfId() || searches.links.reaches(memberId))) {
+                BitSet partitions = placement.partitionsWhere(replicas -> replicas.isBefore(member));
+                partitions.and(missing);
+                partitions.andNot(refused.getOrDefault(memberId, new BitSet()));
+                missing.andNot(partitions);
+                if (!partitions.isEmpty()) {
+                    shares.put(memberId, partitions);
+                }
+            }
+        }
+        return shares;
+    }
+
+    /**
+     * This node, and then the members behind it, its own data center first. So a node always asks the same few members,
+     * whose caches are warm, and different nodes ask different ones.
+     */
+    private List<Integer> nearestFirst(Ring ring) {
+        int count = ring.topology().members().size();
+        int self = Math.max(0, ring.topology().indexOf(node.selfId()));
+        List<Integer> members = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            members.add((self + i) % count);
+        }
+        members.sort(Comparator.comparing(
+                member -> ring.datacenters().of(member) != ring.datacenters().of(self)));
+        return members;
+    }
+
+    private void take(long memberId, Share share, Outcome outcome) {
+        switch (outcome) {
+            case Share.Answered(byte[] bytes) -> {
+                answers.add(bytes);
+                answered.or(share.partitions());
+            }
+            case Share.Failed(String error) -> fail(error);
+            case Share.Refused refusal -> {
+                // A refusal that names none of the partitions would be asked for again and again.
+                BitSet partitions =
+                        refusal.partitions().intersects(share.partitions()) ? refusal.partitions() : share.partitions();
+                refused.computeIfAbsent(memberId, _ -> new BitSet()).or(partitions);
+                mildest = mildest == null || refusal.reason().compareTo(mildest.reason()) > 0 ? refusal : mildest;
+            }
+        }
+        if (--awaited == 0 && !reply.isDone()) {
+            beginRound();
+        }
+    }
+
+    /** No replica is left to ask for some partition. */
+    private void startOver(SearchIndex index) {
+        Share.Refused last = mildest;
+        refused.clear();
+        mildest = null;
+        boolean isYoung = Math.abs(node.clock().nowMillis() - index.entry().definedMillis()) < YOUNG_MILLIS;
+        if (last != null && last.reason() == Reason.BUILDING && !mayBeUnfinished && !isYoung) {
+            mayBeUnfinished = true;
+            beginRound();
+        } else if (last == null || last.reason() == Reason.UNAVAILABLE) {
+            fail("NOREPLICAS the index cannot be searched: "
+                    + (last == null ? "no replica of some keys can be reached" : last.why()));
+        } else if (searches.links.loop().nanoTime() - startNanos > PATIENCE_NANOS) {
+            fail((last.reason() == Reason.BUILDING ? "LOADING" : "TRYAGAIN") + " the index cannot be searched yet: "
+                    + last.why());
+        } else {
+            mayBeUnfinished = false;
+            searches.links.loop().schedule(this::beginRound, Math.min(++pauses, PAUSE_MILLIS_MAX));
+        }
+    }
+
+    /** On a query thread. */
+    private void combine(ParsedRequest current, List<byte[]> all) {
+        Inquiry inquiry = current.inquiry();
+        ReplyWriter out = new ReplyWriter();
+        out.protocolVersion(request.protocolVersion());
+        try (RequestAllowance allowance = searches.threads.allowance(inquiry)) {
+            // The answers are here already, and the reply is about as large.
+            allowance.take(2 * all.stream().mapToLong(answer -> answer.length).sum());
+            switch (inquiry.combine(all, allowance)) {
+                case SearchResult.Whole whole -> whole.write(out);
+                case SearchResult.Paged paged -> searches.cursors.open(current.index.id(), paged, out);
+            }
+            reply.complete(out.takeBytes());
+        }
+    }
+
+    private void fail(String error) {
+        reply.completeExceptionally(new SearchException(error));
+    }
+}

@@ -1,0 +1,114 @@
+package io.ringtail.server.search.query;
+
+import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Topology;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions for which one replica is to answer a request. Layout in {@code docs/formats/node-protocol.md}.
+ * Immutable; nobody changes the set.
+ *
+ * @param mayBeUnfinished whether an index that is still being built may answer, if the request allows that
+ */
+record Share(SearchRequest request, long indexId, long epoch, BitSet partitions, boolean mayBeUnfinished) {
+    private static final int TEXT_BYTES_MAX = 1 << 20;
+
+    /** What the replica says. */
+    sealed interface Outcome {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Answered(byte[] bytes) implements Outcome {}
+
+    /** The request itself is at fault, so no other replica would do better. */
+    record Failed(String error) implements Outcome {}
+
+    /** The replica cannot answer for some of the partitions now, and has answered for none. */
+    record Refused(Reason reason, String why, BitSet partitions) implements Outcome {}
+
+    /** Messages carry the ordinal. */
+    enum Reason {
+        /** Waiting is of no use. */
+        UNAVAILABLE,
+        /** The topology is changing, or the replica is behind. */
+        BUSY,
+        /** The index is being built. */
+        BUILDING
+    }
+
+    Refused refused(Reason reason, String why) {
+        return new Refused(reason, why, partitions);
+    }
+
+    void write(MessageWriter out) {
+        out.writeLong(indexId)
+                .writeLong(epoch)
+                .writeBoolean(mayBeUnfinished)
+                .writeByte(request.kind().ordinal());
+        out.writeText(request.level() == null ? "" : request.level().name());
+        write(out, partitions);
+        out.writeVarint(request.words().size());
+        request.words().forEach(word -> out.writeBytes(word, 0, word.length));
+    }
+
+    /** The replica finds the index by its id, and writes no reply. So the request has no name and no protocol. */
+    static Share read(MessageReader in) {
+        long indexId = in.readLong();
+        long epoch = in.readLong();
+        boolean mayBeUnfinished = in.readBoolean();
+        SearchRequest.Kind kind = SearchRequest.Kind.values()[in.readVarint(SearchRequest.Kind.values().length - 1)];
+        ConsistencyLevel level = level(in.readText(TEXT_BYTES_MAX));
+        BitSet partitions = readPartitions(in);
+        List<byte[]> words = new ArrayList<>();
+        for (int left = in.readVarint(in.remaining()); left > 0; left--) {
+            words.add(in.readBytes(in.remaining()));
+        }
+        in.finish();
+        return new Share(new SearchRequest(kind, "", words, level, 2), indexId, epoch, partitions, mayBeUnfinished);
+    }
+
+    private static @Nullable ConsistencyLevel level(String name) {
+        try {
+            return name.isEmpty() ? null : ConsistencyLevel.of(name);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException("a search at an unknown level");
+        }
+    }
+
+    static void write(MessageWriter out, Outcome outcome) {
+        switch (outcome) {
+            case Answered(byte[] bytes) -> out.writeByte(0).writeBytes(bytes, 0, bytes.length);
+            case Failed(String error) -> out.writeByte(1).writeText(error);
+            case Refused(Reason reason, String why, BitSet partitions) ->
+                write(out.writeByte(2).writeByte(reason.ordinal()).writeText(why), partitions);
+        }
+    }
+
+    static Outcome readOutcome(MessageReader in) {
+        Outcome outcome = switch (in.readVarint(2)) {
+            case 0 -> new Answered(in.readBytes(in.remaining()));
+            case 1 -> new Failed(in.readText(in.remaining()));
+            default ->
+                new Refused(
+                        Reason.values()[in.readVarint(Reason.values().length - 1)],
+                        in.readText(TEXT_BYTES_MAX),
+                        readPartitions(in));
+        };
+        in.finish();
+        return outcome;
+    }
+
+    private static void write(MessageWriter out, BitSet partitions) {
+        byte[] bits = partitions.toByteArray();
+        out.writeBytes(bits, 0, bits.length);
+    }
+
+    private static BitSet readPartitions(MessageReader in) {
+        return BitSet.valueOf(in.readBytes(Topology.MAX_PARTITIONS / Byte.SIZE));
+    }
+}

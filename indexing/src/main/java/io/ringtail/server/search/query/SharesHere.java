@@ -1,0 +1,186 @@
+package io.ringtail.server.search.query;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.engine.changes.ChangePage;
+import io.ringtail.search.content.Content;
+import io.ringtail.search.content.ContentSource;
+import io.ringtail.search.content.Selection;
+import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.inquiry.Inquiry;
+import io.ringtail.search.inquiry.Scope;
+import io.ringtail.server.search.catalog.IndexPlacement;
+import io.ringtail.server.search.indexer.Indexer;
+import io.ringtail.server.search.indexer.KeyReader;
+import io.ringtail.server.search.indexer.KeyReaders;
+import io.ringtail.server.search.indexer.OpenIndex;
+import io.ringtail.server.search.query.Share.Outcome;
+import io.ringtail.server.search.query.Share.Reason;
+import io.ringtail.server.search.replica.FollowedLists;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers shares from this node's index: catches up with other replicas, waits for the indexer, and searches. Confined
+ * to the loop of {@link FollowedLists} until a query thread takes over.
+ */
+public final class SharesHere {
+    static final String CHANGING = "the topology is changing";
+
+    private final ClusterNode node;
+    private final FollowedLists followed;
+    private final @Nullable Indexer indexer;
+    private final KeyReaders readers;
+    private final QueryThreads threads;
+
+    /** @param indexer null if this node lacks Lucene */
+    public SharesHere(
+            ClusterNode node,
+            FollowedLists followed,
+            @Nullable Indexer indexer,
+            KeyReaders readers,
+            QueryThreads threads) {
+        this.node = node;
+        this.followed = followed;
+        this.indexer = indexer;
+        this.readers = readers;
+        this.threads = threads;
+    }
+
+    /** One share on its way. */
+    private record Work(
+            Share share,
+            ParsedRequest parsed,
+            IndexPlacement placement,
+            OpenIndex index,
+            double indexedShare,
+            Consumer<Outcome> told) {}
+
+    /** @param told on any thread. An answer is told on a query thread */
+    void answer(Share share, ParsedRequest parsed, IndexPlacement placement, Consumer<Outcome> told) {
+        if (indexer == null || indexer.failure() != null) {
+            String why = indexer == null ? "a replica lacks Lucene" : "a replica cannot index: " + indexer.failure();
+            told.accept(share.refused(Reason.UNAVAILABLE, why));
+            return;
+        }
+        OpenIndex index = indexer.indexes().find(parsed.index);
+        if (index == null) {
+            indexer.wake();
+            told.accept(share.refused(Reason.BUILDING, "the index is being opened"));
+            return;
+        }
+        BitSet unscanned = index.unscannedOf(share.partitions());
+        SearchRequest.Kind kind = share.request().kind();
+        boolean isLenient = share.mayBeUnfinished()
+                && (kind == SearchRequest.Kind.INFO || (kind != SearchRequest.Kind.KEYS && index.isInFirstScan()));
+        double indexedShare =
+                1 - (double) unscanned.cardinality() / share.partitions().cardinality();
+        if (!unscanned.isEmpty() && !isLenient) {
+            String why = "the index is being built, " + (int) (100 * indexedShare) + " % are done";
+            told.accept(new Share.Refused(Reason.BUILDING, why, unscanned));
+        } else {
+            // A lenient share has been refused before, so it tells that indexing goes on even if the scan is over.
+            catchUp(
+                    indexer,
+                    new Work(share, parsed, placement, index, isLenient ? Math.min(indexedShare, 0.99) : 1, told));
+        }
+    }
+
+    private void catchUp(Indexer ready, Work work) {
+        Share share = work.share;
+        if (node.isAlone()) {
+            awaitIndexer(ready, work);
+            return;
+        }
+        FollowedLists.Need need = new FollowedLists.Need(
+                share.indexId(),
+                work.placement,
+                share.partitions(),
+                share.request().level(),
+                work.indexedShare == 1);
+        followed.catchUp(need, standing -> {
+            BitSet lacking = standing.lacking();
+            switch (standing.verdict()) {
+                case MET -> awaitIndexer(ready, work);
+                case AWAITED ->
+                    work.told.accept(new Share.Refused(Reason.BUSY, "replicas do not answer in time", lacking));
+                case UNPROVEN ->
+                    work.told.accept(
+                            new Share.Refused(Reason.BUILDING, "the replicas are comparing their data", lacking));
+                case UNREACHABLE ->
+                    work.told.accept(new Share.Refused(Reason.UNAVAILABLE, "too few replicas can be reached", lacking));
+            }
+        });
+    }
+
+    private void awaitIndexer(Indexer ready, Work work) {
+        ready.whenCurrent(work.index, shown -> {
+            switch (shown) {
+                case Indexer.Current(ChangePage.End end) ->
+                    threads.run(
+                            () -> work.told.accept(search(ready, work, end)),
+                            error -> work.told.accept(
+                                    isOvertaken(ready, work)
+                                            ? work.share.refused(Reason.BUSY, CHANGING)
+                                            : new Share.Failed(error)));
+                case Indexer.Behind _ -> work.told.accept(work.share.refused(Reason.BUSY, "the indexer is behind"));
+            }
+        });
+    }
+
+    private Outcome search(Indexer ready, Work work, ChangePage.@Nullable End end) {
+        Share share = work.share;
+        Inquiry inquiry = work.parsed.inquiry();
+        BitSet slots = share.partitions().equals(work.placement.partitions())
+                ? null
+                : IndexPlacement.slotsOf(work.placement.ring(), share.partitions());
+        try (KeyReader reader = readers.borrow();
+                RequestAllowance allowance = threads.allowance(inquiry)) {
+            Scope scope = new Scope(slots, new Contents(reader, work.index, end), allowance, work.indexedShare);
+            byte[] answer = inquiry.answer(work.index.local(), scope);
+            if (answer.length > threads.memory().valueBytesMax()) {
+                return new Share.Failed(threads.memory().refusal(answer.length));
+            }
+            return isOvertaken(ready, work) ? share.refused(Reason.BUSY, CHANGING) : new Share.Answered(answer);
+        } catch (KeyReader.UnreadableException e) {
+            return share.refused(Reason.BUSY, String.valueOf(e.getMessage()));
+        } catch (IOException | UncheckedIOException e) {
+            if (LocalIndex.isDamage(e)) {
+                ready.indexes().discard(work.index);
+                return share.refused(Reason.BUILDING, "the index was damaged, and is being built again");
+            }
+            return share.refused(Reason.UNAVAILABLE, "a replica cannot read its data: " + e.getMessage());
+        }
+    }
+
+    /** Whether the index was closed during the search, or may have given up some of the partitions. */
+    private boolean isOvertaken(Indexer ready, Work work) {
+        return node.ring() != work.placement.ring() || ready.indexes().find(work.parsed.index) != work.index;
+    }
+
+    private final class Contents implements ContentSource {
+        private final KeyReader reader;
+        private final OpenIndex index;
+        private final ChangePage.@Nullable End end;
+
+        Contents(KeyReader reader, OpenIndex index, ChangePage.@Nullable End end) {
+            this.reader = reader;
+            this.index = index;
+            this.end = end;
+        }
+
+        @Override
+        public @Nullable Content read(byte[] id, Selection selection) throws IOException {
+            return reader.read(index.index(), id, selection);
+        }
+
+        @Override
+        public boolean mayBeAhead() {
+            return end == null
+                    || !node.store().changeList().endsAt(end)
+                    || index.local().nextExpiryMillis() <= node.clock().nowMillis();
+        }
+    }
+}
