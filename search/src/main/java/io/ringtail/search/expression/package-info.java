@@ -1,0 +1,8 @@
+/**
+ * The expression language of APPLY and FILTER: its values, parser, operators and functions. It may use {@code error}
+ * and Gson. Read {@link ExpressionParser} first, and then {@link Evaluator}.
+ */
+@NullMarked
+package io.ringtail.search.expression;
+
+import org.jspecify.annotations.NullMarked;
