@@ -1,0 +1,102 @@
+package io.ringtail.search.aggregate;
+
+import io.ringtail.search.content.Selection;
+import io.ringtail.search.error.Allowance;
+import io.ringtail.search.expression.WorkMeter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An aggregation that is ready to run. Every node derives the same plan from the same words. Immutable.
+ *
+ * <p>The pipeline is a list of stages, each of which ends in a GROUPBY or in a window of sorted rows. Each node runs the
+ * first stage on its matches, and sends the state of that stage: its groups, or its best rows. The client's node merges
+ * the states, and runs the other stages. One node alone takes the same path. With a KNN query the first stage is only
+ * the window of the nearest rows, because no step may see a row that a nearer row of another node displaces.
+ */
+public final class AggregatePlan {
+    private final RowLoader loader;
+    private final List<PipelineStage> stages;
+    private final RowLayout layout;
+    private final @Nullable CursorOptions cursor;
+
+    AggregatePlan(RowLoader loader, List<PipelineStage> stages, RowLayout layout, @Nullable CursorOptions cursor) {
+        this.loader = loader;
+        this.stages = stages;
+        this.layout = layout;
+        this.cursor = cursor;
+    }
+
+    /** What must be read of each match. */
+    public Selection selection() {
+        return loader.selection();
+    }
+
+    /** False if the selection is empty, so that the store need not be asked. */
+    public boolean needsContent() {
+        return selection().isWhole() || !selection().names().isEmpty();
+    }
+
+    public boolean needsScores() {
+        return loader.needsScores();
+    }
+
+    /** The JSON paths that the request names beyond the schema. Their syntax is not checked here. */
+    public List<String> paths() {
+        return loader.paths();
+    }
+
+    /** Null unless the request says WITHCURSOR. */
+    public @Nullable CursorOptions cursor() {
+        return cursor;
+    }
+
+    /** Begins the part of one node. */
+    public PartialAggregation begin(Allowance allowance) {
+        return new PartialAggregation(loader, stages.getFirst(), allowance);
+    }
+
+    /**
+     * Merges the parts, and runs the other stages. The rows of the result stay counted in the allowance.
+     *
+     * @param parts from {@link PartialAggregation#finish} at nodes that have no match in common
+     */
+    public AggregateResult combine(List<byte[]> parts, Allowance allowance) {
+        WorkMeter meter = new WorkMeter(allowance);
+        RowBudget budget = new RowBudget(allowance, meter);
+        MergeableState<List<AggregateRow>> state = stages.getFirst().collector().apply(budget);
+        long total = 0;
+        for (byte[] part : parts) {
+            PartialReader in = new PartialReader(part, budget);
+            total += in.count();
+            in.require(total >= 0);
+            state.merge(in);
+            in.requireEnd();
+        }
+        List<AggregateRow> rows = state.finish();
+        total = stages.getFirst().setsTotal() ? rows.size() : total;
+        for (PipelineStage stage : stages.subList(1, stages.size())) {
+            RowBudget next = new RowBudget(allowance, meter);
+            rows = run(stage, rows, next, meter);
+            total = stage.setsTotal() ? rows.size() : total;
+            budget.release();
+            budget = next;
+        }
+        return new AggregateResult(layout, rows, total, cursor == null ? CursorOptions.DEFAULT : cursor);
+    }
+
+    private static List<AggregateRow> run(
+            PipelineStage stage, List<AggregateRow> input, RowBudget budget, WorkMeter meter) {
+        MergeableState<List<AggregateRow>> state = stage.collector().apply(budget);
+        long sequence = 0;
+        for (AggregateRow row : input) {
+            // The input stays in memory until the stage ends. The copy keeps it from holding what APPLY computes.
+            stage.feed(
+                    new AggregateRow(
+                            sequence++, AggregateRow.NO_ID, row.values().clone()),
+                    state,
+                    meter);
+        }
+        return state.finish();
+    }
+}

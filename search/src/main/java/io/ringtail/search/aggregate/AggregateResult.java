@@ -1,0 +1,89 @@
+package io.ringtail.search.aggregate;
+
+import io.ringtail.protocol.ReplyWriter;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The rows of a finished aggregation, which are written at once or in the pages of a cursor. Rows are dropped as they
+ * are written. Confined to one thread at a time.
+ */
+public final class AggregateResult {
+    private final RowLayout layout;
+    private final ArrayDeque<AggregateRow> rows;
+
+    /** The groups of the last GROUPBY, or else the matches of the query. As in Redis, FILTER and LIMIT do not lower it. */
+    private final long total;
+
+    private int pageSize;
+    private long bytes;
+    private boolean hasMore = true;
+
+    AggregateResult(RowLayout layout, List<AggregateRow> rows, long total, CursorOptions cursor) {
+        this.layout = layout;
+        this.rows = new ArrayDeque<>(rows);
+        this.total = total;
+        pageSize = cursor.count();
+        bytes = rows.stream().mapToLong(AggregateRow::heapBytes).sum();
+    }
+
+    public void writeAll(ReplyWriter reply) {
+        write(reply, rows.size());
+    }
+
+    /**
+     * Writes one page, without the id of the cursor. If the writer refuses the reply, no row is lost.
+     *
+     * @param count of rows; 0 for the count that was named last
+     */
+    public void writeNext(ReplyWriter reply, int count) {
+        pageSize = count > 0 ? count : pageSize;
+        int written = Math.min(pageSize, rows.size());
+        write(reply, written);
+        for (int i = 0; i < written; i++) {
+            bytes -= rows.remove().heapBytes();
+        }
+        hasMore = written == pageSize;
+    }
+
+    /** As in Redis, only a page that is not full ends a cursor. Clients rely on that, so the last page may be empty. */
+    public boolean hasMore() {
+        return hasMore;
+    }
+
+    /** Of heap, for the rows that are left. */
+    public long bytes() {
+        return bytes;
+    }
+
+    private void write(ReplyWriter reply, int count) {
+        Iterator<AggregateRow> page = rows.iterator();
+        if (reply.protocolVersion() == 2) {
+            reply.arrayHeader(1 + count);
+            reply.integer(total);
+            for (int i = 0; i < count; i++) {
+                layout.write(page.next(), reply);
+            }
+            return;
+        }
+        reply.mapHeader(5);
+        reply.simpleString("attributes");
+        reply.arrayHeader(0);
+        reply.simpleString("format");
+        reply.simpleString("STRING");
+        reply.simpleString("results");
+        reply.arrayHeader(count);
+        for (int i = 0; i < count; i++) {
+            reply.mapHeader(2);
+            reply.simpleString("extra_attributes");
+            layout.write(page.next(), reply);
+            reply.simpleString("values");
+            reply.arrayHeader(0);
+        }
+        reply.simpleString("total_results");
+        reply.integer(total);
+        reply.simpleString("warning");
+        reply.arrayHeader(0);
+    }
+}

@@ -1,0 +1,19 @@
+package io.ringtail.search.aggregate;
+
+/**
+ * What a step or a reducer remembers of the rows that it has seen. Merging the states of several nodes gives the state
+ * that one node would have after all of their rows. Confined to the thread that runs the request.
+ *
+ * @param <R> the result
+ */
+interface MergeableState<R> {
+    void add(AggregateRow row);
+
+    void write(PartialWriter out);
+
+    /** Adds what a state of the same step or reducer has written. */
+    void merge(PartialReader in);
+
+    /** The last call. */
+    R finish();
+}

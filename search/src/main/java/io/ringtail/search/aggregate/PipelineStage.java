@@ -1,0 +1,40 @@
+package io.ringtail.search.aggregate;
+
+import io.ringtail.search.expression.Datum;
+import io.ringtail.search.expression.Evaluator;
+import io.ringtail.search.expression.ExpressionNode;
+import io.ringtail.search.expression.WorkMeter;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A stretch of a pipeline: any APPLY and FILTER steps, which see one row at a time, and then one step that must see all
+ * rows before it has a result. Immutable.
+ *
+ * @param collector begins the last step
+ * @param setsTotal whether the number of rows that come out is the count at the head of the reply
+ */
+record PipelineStage(
+        List<RowStep> steps, Function<RowBudget, MergeableState<List<AggregateRow>>> collector, boolean setsTotal) {
+    /** @param column that an APPLY writes, or {@link #FILTER} */
+    record RowStep(ExpressionNode expression, int column) {
+        static final int FILTER = -1;
+    }
+
+    /** Runs the steps on a row, and adds the row to the state unless a step drops the row. */
+    void feed(AggregateRow row, MergeableState<List<AggregateRow>> state, WorkMeter meter) {
+        meter.beginRow();
+        meter.spend(row.heapBytes());
+        Evaluator evaluator = new Evaluator(meter);
+        for (RowStep step : steps) {
+            Datum value = evaluator.evaluate(step.expression(), row.values());
+            if (step.column() == RowStep.FILTER ? !value.isTrue() : value == Datum.Absent.MISSING) {
+                return;
+            }
+            if (step.column() != RowStep.FILTER) {
+                row.set(step.column(), value);
+            }
+        }
+        state.add(row);
+    }
+}
