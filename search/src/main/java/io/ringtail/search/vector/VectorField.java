@@ -1,0 +1,98 @@
+package io.ringtail.search.vector;
+
+import io.ringtail.search.error.Allowance;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalDouble;
+import org.apache.lucene.document.KnnFloatVectorField;
+import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.IndexableField;
+import org.apache.lucene.index.KnnVectorValues;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.ReaderUtil;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.Query;
+import org.apache.lucene.search.ScoreMode;
+import org.apache.lucene.search.Weight;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A vector field of a Lucene index: what a document holds for it, and the searches on it. A document has at most one
+ * vector in a field. All vectors must come from the decoding in {@link VectorOptions}. Every method computes the same
+ * distance for the same two vectors, on every machine.
+ *
+ * <p>Immutable.
+ *
+ * @param name of the field in Lucene
+ */
+public record VectorField(String name, VectorOptions options) {
+    /** The default EF_RUNTIME of 10 would miss about one neighbor in ten, and save little time. */
+    private static final int BEAM_WIDTH_MIN = 24;
+
+    /** What to add to a document that has this vector. */
+    public IndexableField indexable(float[] vector) {
+        return new KnnFloatVectorField(name, vector, DistanceScorers.similarityOf(options.metric()));
+    }
+
+    /**
+     * Finds the k nearest documents that match a filter, the nearest first. Ties go by the number of the document. There
+     * are fewer than k only if fewer documents match and have a vector. The result stays counted in the allowance.
+     */
+    public List<Neighbor> nearest(
+            IndexSearcher searcher, float[] query, int k, int efRuntime, @Nullable Query filter, Allowance allowance)
+            throws IOException {
+        int count = Math.min(k, searcher.getIndexReader().numDocs());
+        if (count == 0) {
+            return List.of();
+        }
+        Weight matches = filter == null
+                ? null
+                : searcher.createWeight(searcher.rewrite(filter), ScoreMode.COMPLETE_NO_SCORES, 1);
+        int beamWidth = Math.max(BEAM_WIDTH_MIN, Math.max(count, efRuntime));
+        NearestSearch nearest = new NearestSearch(count, beamWidth, matches, allowance);
+        for (LeafReaderContext segment : searcher.getLeafContexts()) {
+            SegmentSearch search = SegmentSearch.open(segment.reader(), name, options.metric(), query, allowance);
+            if (search != null) {
+                nearest.gather(segment, search);
+            }
+        }
+        return nearest.finish();
+    }
+
+    /** A query for the documents up to a distance, inclusive. It adds nothing to scores, and serves only one request. */
+    public Query within(float[] query, double radius, double epsilon, Allowance allowance) {
+        return new VectorRangeQuery(name, options.metric(), query, radius, epsilon, allowance);
+    }
+
+    public double distance(float[] query, float[] vector) {
+        return new DistanceKernel(options.metric(), options.dimensions()).distance(query, vector);
+    }
+
+    /** The distance of a document of the reader. It is empty if the document has no vector. */
+    public OptionalDouble distance(float[] query, IndexReader reader, int doc) throws IOException {
+        LeafReaderContext segment = reader.leaves().get(ReaderUtil.subIndex(doc, reader.leaves()));
+        FloatVectorValues vectors = segment.reader().getFloatVectorValues(name);
+        if (vectors == null) {
+            return OptionalDouble.empty();
+        }
+        KnnVectorValues.DocIndexIterator documents = vectors.iterator();
+        int docInSegment = doc - segment.docBase;
+        return documents.advance(docInSegment) == docInSegment
+                ? OptionalDouble.of(distance(query, vectors.vectorValue(documents.index())))
+                : OptionalDouble.empty();
+    }
+
+    /** How many vectors are in no graph, deleted ones too. A search without a filter compares them one by one. */
+    public long countOutsideGraphs(IndexReader reader) throws IOException {
+        long count = 0;
+        for (LeafReaderContext segment : reader.leaves()) {
+            FloatVectorValues vectors = segment.reader().getFloatVectorValues(name);
+            if (vectors != null) {
+                count += vectors.size()
+                        - SegmentSearch.graphOf(segment.reader(), name).size();
+            }
+        }
+        return count;
+    }
+}
