@@ -23,6 +23,8 @@ shared_flags+=(-XX:TargetSurvivorRatio=10)
 shared_flags+=(-XX:MetaspaceSize=128m)
 # The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
 shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
+# So few rounds of loop optimization give vector instructions only to a loop that is compiled alone. Distances of vectors take several times as long without them.
+shared_flags+=(-XX:CompileCommand=quiet -XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::{addProducts,addSquaredDifferences})
 # A single node has much less to compile, and can afford more. The cache knows which ways the code of a cluster goes, so a single node would be compiled for the wrong ones.
 single_node_flags=(-XX:InlineSmallCode=1000 -XX:MaxInlineLevel=15 -XX:FreqInlineSize=150 -XX:-AOTReplayTraining)
 # Smaller objects leave more of the processor's caches to the data.

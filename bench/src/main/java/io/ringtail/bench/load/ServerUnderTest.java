@@ -40,6 +40,9 @@ public final class ServerUnderTest implements Closeable {
             "-XX:MaxInlineLevel=5",
             "-XX:FreqInlineSize=80",
             "-XX:LoopOptsCount=5",
+            "-XX:CompileCommand=quiet",
+            "-XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::addProducts",
+            "-XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::addSquaredDifferences",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError");
 

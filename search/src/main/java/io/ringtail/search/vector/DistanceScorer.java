@@ -1,7 +1,9 @@
 package io.ringtail.search.vector;
 
 import java.io.IOException;
+import org.apache.lucene.codecs.lucene95.HasIndexSlice;
 import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.store.RandomAccessInput;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 
 /**
@@ -15,6 +17,9 @@ final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateab
     private final FloatVectorValues vectors;
     private final DistanceKernel kernel;
     private final float[] target;
+
+    /** Nobody needs this sum, but without it the compiler would drop the reads of {@link #prefetch}. */
+    private int prefetched;
 
     /** @param target is overwritten by {@link #setScoringOrdinal}, which only the builder of a graph calls */
     DistanceScorer(FloatVectorValues vectors, DistanceMetric metric, float[] target) {
@@ -31,6 +36,31 @@ final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateab
     @Override
     public float score(int ordinal) throws IOException {
         return -distance(ordinal);
+    }
+
+    @Override
+    public float bulkScore(int[] ordinals, float[] scores, int count) throws IOException {
+        prefetch(ordinals, count);
+        float best = Float.NEGATIVE_INFINITY;
+        for (int i = 0; i < count; i++) {
+            scores[i] = score(ordinals[i]);
+            best = Math.max(best, scores[i]);
+        }
+        return best;
+    }
+
+    /**
+     * A search of a graph mostly waits for memory. Reading both ends of all vectors first lets the processor wait for
+     * them at the same time.
+     */
+    private void prefetch(int[] ordinals, int count) throws IOException {
+        if (vectors instanceof HasIndexSlice file && file.getSlice() instanceof RandomAccessInput bytes) {
+            long size = (long) target.length * Float.BYTES;
+            for (int i = 0; i < count; i++) {
+                long offset = ordinals[i] * size;
+                prefetched += bytes.readByte(offset) + bytes.readByte(offset + size - 1);
+            }
+        }
     }
 
     @Override

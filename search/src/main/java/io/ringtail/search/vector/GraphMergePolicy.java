@@ -102,15 +102,23 @@ final class GraphMergePolicy extends FilterMergePolicy {
         }
         boolean isDue = docs >= VectorFormat.GRAPH_DOCS_MIN || chosen.stream().anyMatch(Candidate::hasGraphs);
         graphs.sort(Comparator.comparingInt(Candidate::liveDocs));
-        long sizeRatio = atRest ? RESTING_SIZE_RATIO : BUSY_SIZE_RATIO;
-        for (Candidate graph : graphs) {
-            if (docs + graph.liveDocs() <= docsMax && graph.liveDocs() <= sizeRatio * docs) {
-                chosen.add(graph);
-                docs += graph.liveDocs();
-            }
-        }
+        chosen.addAll(graphsToJoin(graphs, docs, atRest ? RESTING_SIZE_RATIO : BUSY_SIZE_RATIO));
         return isDue || (atRest && chosen.size() > 1)
                 ? chosen.stream().map(Candidate::segment).toList()
                 : List.of();
+    }
+
+    /** Takes as many of the smallest graphs as fit, provided that the largest of them is not out of proportion. */
+    private List<Candidate> graphsToJoin(List<Candidate> smallestFirst, long otherDocs, int sizeRatio) {
+        int count = 0;
+        long docs = otherDocs;
+        for (int i = 0; i < smallestFirst.size(); i++) {
+            int graphDocs = smallestFirst.get(i).liveDocs();
+            if (docs + graphDocs <= docsMax && graphDocs <= sizeRatio * docs) {
+                count = i + 1;
+            }
+            docs += graphDocs;
+        }
+        return smallestFirst.subList(0, count);
     }
 }

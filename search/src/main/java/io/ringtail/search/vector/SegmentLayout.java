@@ -24,7 +24,7 @@ public final class SegmentLayout {
     private static final int GRAPH_DOCS_MAX = 1_000_000;
 
     // A vector of a graph on the heap has some objects, and a number and a score for each of its 2 * M links.
-    private static final int GRAPH_NODE_BYTES = 100;
+    private static final int GRAPH_NODE_BYTES = 160;
     private static final int GRAPH_LINK_BYTES = 8;
 
     /** Flushed segments are so much smaller than the largest ones, so that a merge can come close to its bound. */

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param name of the field in Lucene
  */
 public record VectorField(String name, VectorOptions options) {
-    /** The default EF_RUNTIME of 10 would miss about one neighbor in ten, and save little time. */
-    private static final int BEAM_WIDTH_MIN = 24;
+    /** The default EF_RUNTIME of 10 would miss many neighbors. This width finds 99 % of them in Fashion-MNIST. */
+    private static final int BEAM_WIDTH_MIN = 32;
 
     /** What to add to a document that has this vector. */
     public IndexableField indexable(float[] vector) {

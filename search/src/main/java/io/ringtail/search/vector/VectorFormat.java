@@ -25,6 +25,9 @@ public final class VectorFormat extends KnnVectorsFormat {
     /** A smaller segment has no graph. Comparing all its vectors is about as fast, and exact. */
     static final int GRAPH_DOCS_MIN = 2048;
 
+    /** With a smaller M the levels of a graph would not shrink, and Lucene's merge would add levels forever. */
+    private static final int M_MIN = 2;
+
     // Lucene's writer builds a graph if a search for so many neighbors would not visit all vectors anyway.
     private static final int ALWAYS_BUILD = 0;
     private static final int NEVER_BUILD = Integer.MAX_VALUE;
@@ -54,10 +57,11 @@ public final class VectorFormat extends KnnVectorsFormat {
             throw new IllegalStateException("This instance only reads segments");
         }
         boolean builds = options.algorithm() == VectorOptions.Algorithm.HNSW && hasGraphs(state.segmentInfo);
+        int m = Math.max(M_MIN, options.m());
         return new Lucene99HnswVectorsWriter(
                 state,
-                options.m(),
-                options.efConstruction(),
+                m,
+                Math.max(m, options.efConstruction()),
                 flat,
                 flat.fieldsWriter(state),
                 /* numMergeWorkers= */ 1,

@@ -92,7 +92,7 @@ final class VectorRangeQuery extends Query {
                 return null;
             }
             // The far end of a beam is the least reliable, so the range must end in the nearer half.
-            if (-beam[width / 2].score > radius * (1 + epsilon)) {
+            if (-beam[width / 2].score > radius + Math.abs(radius) * epsilon) {
                 return withinRadius(beam, segment.maxDoc());
             }
         }
