@@ -23,15 +23,17 @@ final class DistanceKernel {
     private static final float CANCELLATION_BOUND = 1e-3f;
 
     private final DistanceMetric metric;
-    private final int last;
+
+    /** An even number. It is 0 for short vectors, or the compiler would learn that the loops are not worth vectorizing. */
+    private final int elementsInLanes;
 
     /** The first {@link #LANES} places stay 0. */
     private final float[] sums;
 
     DistanceKernel(DistanceMetric metric, int dimensions) {
         this.metric = metric;
-        this.last = dimensions - 1;
-        this.sums = new float[LANES + dimensions];
+        this.elementsInLanes = dimensions < LANES ? 0 : dimensions & ~1;
+        this.sums = new float[LANES + elementsInLanes];
     }
 
     /** The result is finite: a distance that overflows is the largest float of its sign. */
@@ -54,17 +56,28 @@ final class DistanceKernel {
     }
 
     private float product(float[] a, float[] b) {
-        addProducts(a, b, sums);
-        // The loop leaves out the last element of an odd number.
-        sums[last + LANES] = sums[last] + a[last] * b[last];
-        return sumOfLanes();
+        float sum = 0;
+        if (elementsInLanes > 0) {
+            addProducts(a, b, sums);
+            sum = sumOfLanes();
+        }
+        for (int i = elementsInLanes; i < a.length; i++) {
+            sum += a[i] * b[i];
+        }
+        return sum;
     }
 
     private float squaredDistance(float[] a, float[] b) {
-        addSquaredDifferences(a, b, sums);
-        float difference = a[last] - b[last];
-        sums[last + LANES] = sums[last] + difference * difference;
-        return sumOfLanes();
+        float sum = 0;
+        if (elementsInLanes > 0) {
+            addSquaredDifferences(a, b, sums);
+            sum = sumOfLanes();
+        }
+        for (int i = elementsInLanes; i < a.length; i++) {
+            float difference = a[i] - b[i];
+            sum += difference * difference;
+        }
+        return sum;
     }
 
     private static void addProducts(float[] a, float[] b, float[] sums) {

@@ -14,9 +14,19 @@ import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
  * <p>Confined to one thread.
  */
 final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
+    /** The target is not one of the segment's vectors. */
+    private static final int QUERY = -1;
+
+    /** Changes a score by at most 3 parts in 100,000. */
+    private static final int NOISE_BITS = 8;
+
+    /** The upper bits of a product with this number are a good hash. */
+    private static final long FIBONACCI_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
+
     private final FloatVectorValues vectors;
     private final DistanceKernel kernel;
     private final float[] target;
+    private int targetOrdinal = QUERY;
 
     /** Nobody needs this sum, but without it the compiler would drop the reads of {@link #prefetch}. */
     private int prefetched;
@@ -35,7 +45,19 @@ final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateab
 
     @Override
     public float score(int ordinal) throws IOException {
-        return -distance(ordinal);
+        float score = -distance(ordinal);
+        return targetOrdinal == QUERY ? score : breakTies(score, ordinal);
+    }
+
+    /**
+     * Lucene drops a link if another neighbor is at least as near to the link's end. So a vector that has a copy would
+     * keep only the link to its copy, and searches would get stuck among copies. Noise in the last bits of a score makes
+     * copies differ. It depends only on the pair of vectors, in either order.
+     */
+    private float breakTies(float score, int ordinal) {
+        long pair = (long) Math.min(ordinal, targetOrdinal) << Integer.SIZE | Math.max(ordinal, targetOrdinal);
+        int noise = (int) (pair * FIBONACCI_MULTIPLIER >>> (Long.SIZE - NOISE_BITS));
+        return Float.intBitsToFloat(Float.floatToRawIntBits(score) ^ noise);
     }
 
     @Override
@@ -65,6 +87,7 @@ final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateab
 
     @Override
     public void setScoringOrdinal(int ordinal) throws IOException {
+        targetOrdinal = ordinal;
         System.arraycopy(vectors.vectorValue(ordinal), 0, target, 0, target.length);
     }
 }
