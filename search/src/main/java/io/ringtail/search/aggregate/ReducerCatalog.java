@@ -1,5 +1,6 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@
  * {@link AggregatePlan} once the query is known. Each node feeds its matches into a {@link PartialAggregation}. The
  * client's node combines their bytes into {@link AggregateResult}.
  *
- * <p>It may use {@code expression}, {@code content}, {@code error} and the module {@code protocol}. Read
+ * <p>It may use {@code argument}, {@code expression}, {@code content}, {@code error} and {@code protocol}. Read
  * {@link AggregatePlan} first.
  */
 @NullMarked

@@ -5,4 +5,9 @@ public final class SearchException extends RuntimeException {
     public SearchException(String reply) {
         super(reply, null, false, false);
     }
+
+    /** Refuses by name what Redis has and Ringtail lacks. */
+    public static SearchException unsupported(String feature) {
+        return new SearchException(feature + " is not supported");
+    }
 }

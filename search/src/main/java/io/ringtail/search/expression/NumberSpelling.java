@@ -51,7 +51,7 @@ public final class NumberSpelling {
     }
 
     /** Where the longest number that begins at {@code from} ends, or {@code from} if no number begins there. */
-    static int end(byte[] bytes, int from, int to) {
+    public static int end(byte[] bytes, int from, int to) {
         int start = afterSign(bytes, from, to);
         if (hasWord(bytes, start, to, "inf")) {
             return start + (hasWord(bytes, start, to, "infinity") ? "infinity" : "inf").length();

@@ -1,6 +1,6 @@
 /**
- * The expression language of APPLY and FILTER: its values, parser, operators and functions. It may use {@code error}
- * and Gson. Read {@link ExpressionParser} first, and then {@link Evaluator}.
+ * The expression language of APPLY and FILTER: its values, parser, operators and functions. It may use {@code content}
+ * and {@code error}. Read {@link ExpressionParser} first, and then {@link Evaluator}.
  */
 @NullMarked
 package io.ringtail.search.expression;

@@ -1,85 +1,375 @@
 package io.ringtail.search.index;
 
 import io.ringtail.search.content.Content;
+import io.ringtail.search.content.DocumentId;
+import io.ringtail.search.document.DocumentLayout;
+import io.ringtail.search.document.DocumentMapper;
+import io.ringtail.search.document.UnfitValueException;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.schema.SchemaField;
+import io.ringtail.search.vector.SegmentLayout;
+import io.ringtail.search.vector.VectorField;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.IndexableField;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.store.Directory;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.IOSupplier;
+import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Lucene index. One thread at a time, the indexer, changes all indexes of a home. Any number of threads search
- * meanwhile, and see what the last {@link #refresh} has shown. Nobody is interrupted. An IOException or an
- * UncheckedIOException of the indexer, also for a merge that has failed, means: close the index and open it again.
+ * One Lucene index, with one document for each key that belongs to it. {@link IndexHome} opens it.
+ *
+ * <p>One thread at a time, the indexer, changes all indexes of a home. Any number of threads search meanwhile, and see
+ * the last refresh. The index also refreshes by itself when its buffer must be emptied. No thread may be interrupted.
+ *
+ * <p>An IOException of the indexer, also for a merge that has failed, means: close the index and open it again. If
+ * {@link #isDamage} holds for an exception of any thread, the files must be deleted in between.
  */
 public final class LocalIndex implements Closeable {
+    /** What a search does with a snapshot. */
+    @FunctionalInterface
+    public interface Reading<T> {
+        T apply(IndexSnapshot snapshot) throws IOException;
+    }
+
+    /** Lucene allocates so much for the first document of a buffer, and does not count all of it. */
+    private static final long BUFFER_OVERHEAD_BYTES = 128 << 10;
+
+    /** The writer is closed after so many calls of {@link #rest} without a change. */
+    private static final int RESTS_BEFORE_CLOSING = 20;
+
+    private static final int IDS_PER_BATCH = 1024;
+    private static final String NOTE_PREFIX = "note:";
+    private static final String FAILURES = "failures";
+
+    private final IndexDefinition definition;
+    private final DocumentMapper mapper;
+    private final List<VectorField> vectorFields;
+    private final Directory directory;
+    private final BufferBudget budget;
+    private final BufferBudget.Buffer buffer = this::spill;
+    private final SlotDocuments slots = new SlotDocuments();
+    private final IndexingFailures failures;
+    private final @Nullable String discarded;
+
+    // Confined to the indexer.
+    private final LazyWriter writer;
+    private final DocumentDirectory documents;
+    private boolean hasUncommittedFailures;
+    private @Nullable IOException spillFailure;
+    private int rests;
+
+    // Written by the indexer, and read by any thread.
+    private volatile IndexSnapshot snapshot;
+    private volatile Map<String, String> committed;
+    private volatile boolean isClosed;
+
+    LocalIndex(IndexDefinition definition, LastCommit commit, SharedResources resources) throws IOException {
+        this.definition = definition;
+        mapper = new DocumentMapper(definition);
+        vectorFields = definition.fields().stream()
+                .filter(field -> field.type() instanceof SchemaField.Vector)
+                .map(DocumentLayout::vectorsOf)
+                .toList();
+        directory = commit.directory();
+        budget = resources.buffers();
+        failures = new IndexingFailures(commit.data().getOrDefault(FAILURES, ""));
+        discarded = commit.discarded();
+        writer = new LazyWriter(directory, vectorFields, resources);
+        documents = new DocumentDirectory(commit.reader());
+        snapshot = new IndexSnapshot(commit.reader(), slots, vectorFields);
+        committed = commit.data().entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith(NOTE_PREFIX))
+                .collect(Collectors.toUnmodifiableMap(
+                        entry -> entry.getKey().substring(NOTE_PREFIX.length()), Map.Entry::getValue));
+        // Only graphs may have merges left that are worth opening a writer for.
+        rests = snapshot.statistics(0).vectorsOutsideGraphs() > 0 ? 0 : RESTS_BEFORE_CLOSING;
+    }
+
+    /** Whether a failure of an index comes from damaged or missing files, and not from a full or failing disk. */
+    public static boolean isDamage(Throwable failure) {
+        return IndexDamage.isDamage(failure);
+    }
+
+    /** Why files were deleted when the index was opened, or null if none were. */
+    public @Nullable String discarded() {
+        return discarded;
+    }
+
     /**
      * Makes the document of a key what its content says, or deletes it. Does nothing if the indexed values are the same
-     * and expire no sooner (unless the stored expiry has come). A value of the wrong type keeps the key out, and is counted.
+     * and expire no sooner, unless the stored expiry has come. A value of the wrong type keeps the key out, and is counted.
      */
     public void update(byte[] id, @Nullable Content content, long nowMillis) throws IOException {
-        throw new UnsupportedOperationException();
+        asIndexer(() -> {
+            DocumentDirectory.Entry old = documents.find(id);
+            if (content != null) {
+                put(id, content, old, nowMillis);
+            } else if (old != null) {
+                delete(id);
+            }
+            return this;
+        });
     }
 
     /** Whether the key has a document, refreshed or not. */
     public boolean contains(byte[] id) throws IOException {
-        throw new UnsupportedOperationException();
+        return asIndexer(() -> documents.find(id) != null);
     }
 
     /** Deletes the documents of all other slots. Cheap if there are none. */
-    public void retainSlots(BitSet slots) throws IOException {
-        throw new UnsupportedOperationException();
+    public void retainSlots(BitSet retained) throws IOException {
+        asIndexer(() -> {
+            for (byte[] id : documents.changedIds()) {
+                if (!retained.get(DocumentId.slot(id))) {
+                    delete(id);
+                }
+            }
+            int from = retained.nextClearBit(0);
+            while (from < DocumentId.SLOT_COUNT) {
+                int next = retained.nextSetBit(from);
+                int to = next < 0 ? DocumentId.SLOT_COUNT : next;
+                deleteSlots(from, to);
+                from = retained.nextClearBit(to);
+            }
+            return this;
+        });
     }
 
     /** No document expires earlier. Any thread may ask, at the cost of a volatile read. */
     public long nextExpiryMillis() {
-        throw new UnsupportedOperationException();
+        return documents.nextExpiryMillis();
     }
 
-    /** Ids whose stored expiry is at or before a time, refreshed or not. The caller updates them all. An empty answer advances nextExpiryMillis. */
+    /**
+     * Ids whose stored expiry is at or before a time, refreshed or not. The caller updates them all. After an empty answer
+     * {@link #nextExpiryMillis} lies behind that time.
+     */
     public List<byte[]> expired(long nowMillis, int countMax) throws IOException {
-        throw new UnsupportedOperationException();
+        return asIndexer(() -> documents.expired(nowMillis, countMax));
     }
 
     /** Ids behind one id, or from the start, in their order, as of the last refresh. */
     public List<byte[]> idsAfter(byte @Nullable [] id, int countMax) throws IOException {
-        throw new UnsupportedOperationException();
+        return asIndexer(() -> documents.idsFrom(id == null ? new byte[0] : successor(id), countMax));
     }
 
-    /** Shows all updates to searches. Next to free if there were none. */
+    /** Shows all updates and finished merges to searches. Next to free if there were none. */
     public void refresh() throws IOException {
-        throw new UnsupportedOperationException();
+        asIndexer(() -> {
+            if (writer.takeHasMerged() || documents.hasChanges()) {
+                show(DirectoryReader.open(writer.get()));
+            }
+            return this;
+        });
     }
 
-    /** Called about once a second while nothing was updated for some seconds. It may start merges that make searches faster. */
+    /**
+     * Called about once a second while nothing was updated for some seconds. It may start merges that make searches
+     * faster. Some time after all is merged and committed, it frees the heap that the index holds.
+     */
     public void rest() throws IOException {
-        throw new UnsupportedOperationException();
+        if (rests == RESTS_BEFORE_CLOSING) {
+            return;
+        }
+        refresh();
+        asIndexer(() -> {
+            SegmentLayout.rest(writer.get());
+            rests = writer.isIdle() ? rests + 1 : 0;
+            if (rests == RESTS_BEFORE_CLOSING) {
+                // The writer's reader still holds the copies of small files on the heap.
+                show(DirectoryReader.open(directory));
+                writer.close();
+            }
+            return this;
+        });
     }
 
     /** Makes all updates durable, with the caller's notes. */
     public void commit(Map<String, String> notes) throws IOException {
-        throw new UnsupportedOperationException();
+        Map<String, String> data = new HashMap<>();
+        notes.forEach((name, note) -> data.put(NOTE_PREFIX + name, note));
+        data.put(LastCommit.IDENTITY, LastCommit.identityOf(definition));
+        data.put(FAILURES, failures.encode());
+        asIndexer(() -> {
+            rests = 0;
+            writer.get().setLiveCommitData(data.entrySet());
+            return writer.get().commit();
+        });
+        hasUncommittedFailures = false;
+        committed = Map.copyOf(notes);
     }
 
     /** Whether a commit would make anything durable: an update or a merge. */
     public boolean hasUncommitted() {
-        throw new UnsupportedOperationException();
+        return hasUncommittedFailures || writer.hasUncommitted();
     }
 
     /** The notes of the last commit; empty for a new index. */
     public Map<String, String> committed() {
-        throw new UnsupportedOperationException();
+        return committed;
     }
 
     /** As of the last refresh. Any thread may ask; it does not touch the disk. */
     public IndexStatistics statistics() {
-        throw new UnsupportedOperationException();
+        return snapshot.statistics(failures.countIn(null));
+    }
+
+    /** Any thread may ask. */
+    public IndexingFailures failures() {
+        return failures;
+    }
+
+    /** Runs a search on the last refresh. Any thread may call it. */
+    public <T> T read(Reading<T> reading) throws IOException {
+        IndexSnapshot held = acquire();
+        try {
+            return reading.apply(held);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (RuntimeException | AssertionError | InternalError e) {
+            held.blameFiles(e);
+            throw e;
+        } finally {
+            held.reader().decRef();
+        }
     }
 
     /** Drops what is not committed, aborts its merge, and lets running searches finish. Later ones get a SearchException. */
     @Override
     public void close() throws IOException {
-        throw new UnsupportedOperationException();
+        if (!isClosed) {
+            isClosed = true;
+            budget.release(buffer);
+            IOUtils.close(snapshot.reader()::decRef, writer::close, directory);
+        }
+    }
+
+    private IndexSnapshot acquire() {
+        while (!isClosed) {
+            IndexSnapshot latest = snapshot;
+            if (latest.reader().tryIncRef()) {
+                return latest;
+            }
+        }
+        throw new SearchException(definition.name() + ": no such index");
+    }
+
+    private void put(byte[] id, Content content, DocumentDirectory.@Nullable Entry old, long nowMillis)
+            throws IOException {
+        long fingerprint = mapper.fingerprint(content);
+        if (old != null
+                && old.fingerprint() == fingerprint
+                && old.expiryMillis() <= content.expiryMillis()
+                && old.expiryMillis() > nowMillis) {
+            return;
+        }
+        List<IndexableField> fields = null;
+        try {
+            fields = mapper.map(id, content, fingerprint);
+        } catch (UnfitValueException unfit) {
+            failures.count(id, Objects.requireNonNull(unfit.getMessage()));
+            hasUncommittedFailures = true;
+        }
+        if (fields != null) {
+            // Without a term Lucene only adds, and need not look for the id in every segment again.
+            writer.get().updateDocument(old == null ? null : idTerm(id), fields);
+            changed(id, new DocumentDirectory.Entry(fingerprint, content.expiryMillis()));
+        } else if (old != null) {
+            delete(id);
+        }
+    }
+
+    private void delete(byte[] id) throws IOException {
+        writer.get().deleteDocuments(idTerm(id));
+        changed(id, null);
+    }
+
+    /** Deletes the documents of the slots in {@code [from, to)}. */
+    private void deleteSlots(int from, int to) throws IOException {
+        List<byte[]> ids = documents.idsFrom(DocumentId.firstOf(from), 1);
+        while (!ids.isEmpty()) {
+            for (byte[] id : ids) {
+                if (DocumentId.slot(id) >= to) {
+                    return;
+                }
+                delete(id);
+            }
+            ids = documents.idsFrom(successor(ids.getLast()), IDS_PER_BATCH);
+        }
+    }
+
+    private void changed(byte[] id, DocumentDirectory.@Nullable Entry entry) throws IOException {
+        rests = 0;
+        documents.put(id, entry);
+        budget.resize(buffer, BUFFER_OVERHEAD_BYTES + writer.get().ramBytesUsed() + documents.changeBytes());
+    }
+
+    private void spill() {
+        try {
+            refresh();
+        } catch (IOException e) {
+            spillFailure = e;
+        }
+    }
+
+    private void show(IndexReader refreshed) throws IOException {
+        IndexSnapshot old = snapshot;
+        try {
+            snapshot = new IndexSnapshot(refreshed, slots, vectorFields);
+        } catch (IOException | RuntimeException e) {
+            IOUtils.closeWhileSuppressingExceptions(e, refreshed);
+            throw e;
+        }
+        documents.advance(refreshed);
+        budget.release(buffer);
+        old.reader().decRef();
+    }
+
+    /** Runs work of the indexer, and turns all the ways in which Lucene reports broken files or disks into an IOException. */
+    private <T> T asIndexer(IOSupplier<T> work) throws IOException {
+        if (isClosed) {
+            throw new IllegalStateException("the index " + definition.name() + " is closed");
+        }
+        try {
+            throwEarlierFailure();
+            return work.get();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (RuntimeException | AssertionError | InternalError e) {
+            snapshot.blameFiles(e);
+            throwEarlierFailure();
+            throw e;
+        }
+    }
+
+    private void throwEarlierFailure() throws IOException {
+        Throwable failure = spillFailure != null ? spillFailure : writer.failure();
+        if (failure != null) {
+            snapshot.blameFiles(failure);
+            throw new IOException("the index " + definition.name() + " has failed: " + failure, failure);
+        }
+    }
+
+    private static Term idTerm(byte[] id) {
+        return new Term(DocumentLayout.ID, new BytesRef(id));
+    }
+
+    private static byte[] successor(byte[] id) {
+        return Arrays.copyOf(id, id.length + 1);
     }
 }

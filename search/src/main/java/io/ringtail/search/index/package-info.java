@@ -1,5 +1,7 @@
 /**
- * TODO
+ * The Lucene indexes of one node: their files, their writers with the memory and the merge thread that these share, and
+ * the snapshots that searches read. It may use {@code content}, {@code document}, {@code error}, {@code schema} and
+ * {@code vector}. Read {@link LocalIndex} first.
  */
 @NullMarked
 package io.ringtail.search.index;

@@ -1,26 +1,48 @@
 package io.ringtail.search.inquiry;
 
+import io.ringtail.search.argument.ClauseWords;
+import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.schema.SchemaField;
 import java.util.List;
 
-/** Parses the commands that read an index. The words are those behind the name of the index. Pure; throws SearchException. */
+/**
+ * Parses the commands that read an index. The words are those behind the name of the index. Each method throws a
+ * SearchException if they are malformed. Pure.
+ */
 public final class Inquiries {
     private Inquiries() {}
 
     public static Inquiry search(IndexDefinition definition, List<byte[]> words) {
-        throw new UnsupportedOperationException();
+        requireWords(!words.isEmpty(), "ft.search");
+        return new SearchInquiry(SearchParser.parse(definition, words));
     }
 
     public static Inquiry aggregate(IndexDefinition definition, List<byte[]> words) {
-        throw new UnsupportedOperationException();
+        requireWords(!words.isEmpty(), "ft.aggregate");
+        return AggregateInquiry.parse(definition, words);
     }
 
     public static Inquiry tagValues(IndexDefinition definition, List<byte[]> words) {
-        throw new UnsupportedOperationException();
+        requireWords(words.size() == 1, "ft.tagvals");
+        SchemaField field = definition.field(new ClauseWords(words).name("FT.TAGVALS"));
+        if (field == null) {
+            throw new SearchException("No such field");
+        }
+        if (!(field.type() instanceof SchemaField.Tag)) {
+            throw new SearchException("Not a tag field");
+        }
+        return new TagValuesInquiry(field);
     }
 
     /** The numbers are those of the open cursors at the client's node. */
     public static Inquiry info(IndexDefinition definition, int cursorsOfIndex, int cursorsOfNode, int cursorsMax) {
-        throw new UnsupportedOperationException();
+        return new InfoInquiry(definition, new InfoReply.Cursors(cursorsOfIndex, cursorsOfNode, cursorsMax));
+    }
+
+    private static void requireWords(boolean areEnough, String command) {
+        if (!areEnough) {
+            throw new SearchException("ERR wrong number of arguments for '" + command + "' command");
+        }
     }
 }

@@ -6,7 +6,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node answers for.
+ * What one node answers for. Confined to the thread that runs the request.
  *
  * @param slots the hash slots whose documents count; null for all that the index has. Nobody changes the set, and the
  *     same sets come again and again

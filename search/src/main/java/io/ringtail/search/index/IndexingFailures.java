@@ -1,0 +1,67 @@
+package io.ringtail.search.index;
+
+import io.ringtail.search.content.DocumentId;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts how often a key was kept out of an index. The counts are kept by hash slot, so that the nodes of a cluster can
+ * add theirs up without counting a replica twice. The indexer writes, and any thread reads. Guarded by {@code this}.
+ */
+public final class IndexingFailures {
+    /** Of the key that is remembered. */
+    private static final int KEY_BYTES_MAX = 1024;
+
+    /** The latest failure since the index was opened. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Latest(String reason, byte[] key) {}
+
+    private final Map<Integer, Long> countsBySlot = new TreeMap<>();
+    private long total;
+    private @Nullable Latest latest;
+
+    /** @param stored what {@link #encode} has returned */
+    IndexingFailures(String stored) {
+        ByteBuffer entries = ByteBuffer.wrap(HexFormat.of().parseHex(stored));
+        while (entries.hasRemaining()) {
+            add(entries.getShort(), entries.getLong());
+        }
+    }
+
+    synchronized void count(byte[] id, String reason) {
+        add(DocumentId.slot(id), 1);
+        byte[] key = DocumentId.key(id);
+        latest = new Latest(reason, Arrays.copyOf(key, Math.min(key.length, KEY_BYTES_MAX)));
+    }
+
+    /** @param slots null for all */
+    public synchronized long countIn(@Nullable BitSet slots) {
+        return slots == null
+                ? total
+                : countsBySlot.entrySet().stream()
+                        .filter(entry -> slots.get(entry.getKey()))
+                        .mapToLong(Map.Entry::getValue)
+                        .sum();
+    }
+
+    public synchronized @Nullable Latest latest() {
+        return latest;
+    }
+
+    synchronized String encode() {
+        ByteBuffer entries = ByteBuffer.allocate(countsBySlot.size() * (Short.BYTES + Long.BYTES));
+        countsBySlot.forEach(
+                (slot, count) -> entries.putShort(slot.shortValue()).putLong(count));
+        return HexFormat.of().formatHex(entries.array());
+    }
+
+    private void add(int slot, long count) {
+        countsBySlot.merge(slot, count, Long::sum);
+        total += count;
+    }
+}

@@ -1,0 +1,151 @@
+package io.ringtail.search.inquiry;
+
+import io.ringtail.search.content.Content;
+import io.ringtail.search.content.JsonSlice;
+import io.ringtail.search.content.Selection;
+import io.ringtail.search.expression.NumberSpelling;
+import io.ringtail.search.match.HitLoader;
+import io.ringtail.search.match.HitOrder;
+import io.ringtail.search.match.MatchRequest;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.schema.IndexSettings;
+import io.ringtail.search.schema.SchemaField;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Which values the rows of FT.SEARCH have, and under which names. Immutable. */
+final class Projection {
+    private sealed interface Column {}
+
+    private record OfDistance(String name, int index) implements Column {}
+
+    private record OfKey(String name, String identifier) implements Column {}
+
+    private final IndexDefinition definition;
+    private final boolean returnsAllMatches;
+    private final List<Column> columns = new ArrayList<>();
+    private final List<String> paths = new ArrayList<>();
+    private final @Nullable String payloadField;
+
+    /** Whether all fields of a hash follow the columns. */
+    private final boolean hasAllFields;
+
+    private final Selection selection;
+
+    /**
+     * @param returned the field for each name in the reply, or null for what Redis returns without RETURN
+     * @param returnsAllMatches whether the value of a JSON path is the array of its matches, and not the first match
+     */
+    Projection(
+            MatchRequest request,
+            @Nullable Map<String, String> returned,
+            boolean hasPayload,
+            boolean returnsAllMatches) {
+        definition = request.definition();
+        this.returnsAllMatches = returnsAllMatches;
+        payloadField = definition.identifier(IndexSettings.SpecialField.PAYLOAD_FIELD);
+        hasAllFields = returned == null && !definition.isOnJson();
+        List<String> identifiers = new ArrayList<>();
+        (returned == null ? defaultFields(request) : returned).forEach((name, field) -> {
+            int distance = request.query().indexOfDistance(field);
+            String identifier = definition.identifier(field);
+            if (distance >= 0) {
+                columns.add(new OfDistance(name, distance));
+            } else if (identifier != null) {
+                columns.add(new OfKey(name, identifier));
+                identifiers.add(identifier);
+            }
+        });
+        if (hasPayload && payloadField != null) {
+            identifiers.add(payloadField);
+        }
+        selection = hasAllFields ? new Selection(true, List.of()) : Selection.of(definition.isOnJson(), identifiers);
+        if (definition.isOnJson()) {
+            selection.names().stream()
+                    .filter(path -> !definition.indexed().names().contains(path))
+                    .forEach(paths::add);
+        }
+    }
+
+    /** The distances, the field that is sorted by unless the hash shows it anyway, and the JSON document. */
+    private static Map<String, String> defaultFields(MatchRequest request) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        boolean isOnJson = request.definition().isOnJson();
+        request.query().distances().forEach(distance -> fields.put(distance.name(), distance.name()));
+        if (request.order() instanceof HitOrder.ByField(SchemaField field, boolean _)
+                && (isOnJson || !field.name().equals(field.identifier()))) {
+            fields.put(field.name(), field.name());
+        }
+        if (isOnJson) {
+            fields.put(Selection.ROOT_PATH, Selection.ROOT_PATH);
+        }
+        return fields;
+    }
+
+    /** What must be read of each row's key. */
+    Selection selection() {
+        return selection;
+    }
+
+    /** The JSON paths that are read beyond the schema. */
+    List<String> paths() {
+        return paths;
+    }
+
+    /** The names and values of a row. What the key lacks is left out. */
+    List<Content.Value> values(HitLoader.Loaded row) {
+        List<Content.Value> values = new ArrayList<>();
+        Map<String, byte[]> stored =
+                columns.isEmpty() ? Map.of() : row.content().byName();
+        for (Column column : columns) {
+            switch (column) {
+                case OfDistance(String name, int index) -> {
+                    double distance = row.distances()[index];
+                    add(values, name, Double.isNaN(distance) ? null : NumberSpelling.format(distance));
+                }
+                case OfKey(String name, String identifier) -> add(values, name, shown(stored.get(identifier)));
+            }
+        }
+        if (hasAllFields) {
+            byte[] hidden = payloadField == null ? null : payloadField.getBytes(StandardCharsets.UTF_8);
+            for (Content.Value field : row.content().values()) {
+                if (!Arrays.equals(field.name(), hidden)) {
+                    values.add(field);
+                }
+            }
+        }
+        return values;
+    }
+
+    byte @Nullable [] payload(HitLoader.Loaded row) {
+        return payloadField == null ? null : shown(row.content().byName().get(payloadField));
+    }
+
+    /** As in Redis, the first match of a JSON path has no quotes if it is a string, and is 1 or 0 if it is a boolean. */
+    private byte @Nullable [] shown(byte @Nullable [] stored) {
+        if (stored == null || !definition.isOnJson()) {
+            return stored;
+        }
+        List<JsonSlice> first = JsonSlice.of(stored).elements(1);
+        if (first.isEmpty() || returnsAllMatches) {
+            return first.isEmpty() ? null : stored;
+        }
+        JsonSlice match = first.getFirst();
+        return switch (match.kind()) {
+            case NULL -> null;
+            case BOOLEAN -> new byte[] {(byte) (match.isTrue() ? '1' : '0')};
+            case NUMBER, STRING, ARRAY, OBJECT -> match.bytes();
+        };
+    }
+
+    private static void add(List<Content.Value> values, String name, byte @Nullable [] value) {
+        if (value != null) {
+            values.add(new Content.Value(name.getBytes(StandardCharsets.UTF_8), value));
+        }
+    }
+}

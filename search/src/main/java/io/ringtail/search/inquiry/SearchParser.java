@@ -1,0 +1,143 @@
+package io.ringtail.search.inquiry;
+
+import io.ringtail.search.argument.ClauseWords;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.search.match.HitOrder;
+import io.ringtail.search.match.MatchRequest;
+import io.ringtail.search.query.ParsedQuery;
+import io.ringtail.search.query.QueryOptions;
+import io.ringtail.search.query.QueryParser;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.schema.SchemaField;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the words of FT.SEARCH. Confined to the thread that parses. */
+final class SearchParser {
+    /** Of the offset and the count of LIMIT together. It is the default of Redis' MAXSEARCHRESULTS. */
+    private static final int ROWS_MAX = 1_000_000;
+
+    private static final int DEFAULT_LIMIT = 10;
+    private static final int RETURN_WORDS_MAX = 4096;
+
+    private final IndexDefinition definition;
+    private final ClauseWords words;
+    private final QueryOptions options;
+    private final Set<SearchRequest.Part> parts = EnumSet.of(SearchRequest.Part.FIELDS);
+
+    /** The field for each name in the reply, or null without RETURN. */
+    private @Nullable Map<String, String> returned;
+
+    private @Nullable String sortBy;
+    private boolean isDescending;
+    private int offset;
+    private int limit = DEFAULT_LIMIT;
+
+    private SearchParser(IndexDefinition definition, List<byte[]> words) {
+        this.definition = definition;
+        this.words = new ClauseWords(words);
+        options = new QueryOptions(definition);
+    }
+
+    static SearchRequest parse(IndexDefinition definition, List<byte[]> words) {
+        return new SearchParser(definition, words).request();
+    }
+
+    private SearchRequest request() {
+        byte[] text = words.bytes("FT.SEARCH");
+        while (words.hasNext()) {
+            if (!readOption() && !options.read(words)) {
+                int position = words.index();
+                throw new SearchException(
+                        "Unknown argument `" + words.name("FT.SEARCH") + "` at position " + position + " for <main>");
+            }
+        }
+        ParsedQuery query = QueryParser.parse(text, options);
+        HitOrder order = order(query);
+        if (returned != null && returned.isEmpty()) {
+            parts.remove(SearchRequest.Part.FIELDS);
+        }
+        boolean needsScores =
+                parts.contains(SearchRequest.Part.SCORE) || (order instanceof HitOrder.ByScore && limit > 0);
+        MatchRequest matching = new MatchRequest(definition, query, order, needsScores);
+        Projection projection = new Projection(
+                matching,
+                parts.contains(SearchRequest.Part.FIELDS) ? returned : Map.of(),
+                parts.contains(SearchRequest.Part.PAYLOAD),
+                options.returnsAllMatches());
+        return new SearchRequest(matching, projection, parts, offset, limit, options.timeoutMillis());
+    }
+
+    private boolean readOption() {
+        if (words.takes("LIMIT")) {
+            readLimit();
+        } else if (words.takes("SORTBY")) {
+            if (sortBy != null) {
+                throw new SearchException("Multiple SORTBY steps are not allowed");
+            }
+            sortBy = words.name("SORTBY");
+            isDescending = !words.takes("ASC") && words.takes("DESC");
+        } else if (words.takes("RETURN")) {
+            readReturn(words.counted("RETURN", RETURN_WORDS_MAX));
+        } else if (words.takes("NOCONTENT")) {
+            parts.remove(SearchRequest.Part.FIELDS);
+        } else if (words.takes("WITHSCORES")) {
+            parts.add(SearchRequest.Part.SCORE);
+        } else if (words.takes("WITHPAYLOADS")) {
+            parts.add(SearchRequest.Part.PAYLOAD);
+        } else if (words.takes("WITHSORTKEYS")) {
+            parts.add(SearchRequest.Part.SORT_KEY);
+        } else if (words.takes("PAYLOAD")) {
+            // Only one of Redis' scorers reads it.
+            words.bytes("PAYLOAD");
+        } else {
+            // The count is always exact, so these two change nothing.
+            return words.takes("WITHCOUNT") || words.takes("WITHOUTCOUNT");
+        }
+        return true;
+    }
+
+    private void readLimit() {
+        offset = words.count("LIMIT");
+        limit = words.count("LIMIT");
+        if (limit > ROWS_MAX) {
+            throw new SearchException("LIMIT exceeds maximum of " + ROWS_MAX);
+        }
+        if (offset > ROWS_MAX) {
+            throw new SearchException("OFFSET exceeds maximum of " + ROWS_MAX);
+        }
+    }
+
+    private void readReturn(ClauseWords fields) {
+        Map<String, String> named = new LinkedHashMap<>();
+        while (fields.hasNext()) {
+            String field = fields.name("RETURN");
+            boolean isRenamed = fields.takes("AS");
+            if (isRenamed && !fields.hasNext()) {
+                throw new SearchException("RETURN path AS name - must be accompanied with NAME");
+            }
+            named.putIfAbsent(isRenamed ? fields.name("AS") : field, field);
+        }
+        returned = named;
+    }
+
+    private HitOrder order(ParsedQuery query) {
+        if (sortBy == null) {
+            return query.knn() == null ? new HitOrder.ByScore() : new HitOrder.ByDistance(0, false);
+        }
+        String name = definition.field(sortBy) == null ? ClauseWords.withoutAt(sortBy) : sortBy;
+        int distance = query.indexOfDistance(name);
+        if (distance >= 0) {
+            return new HitOrder.ByDistance(distance, isDescending);
+        }
+        SchemaField field = definition.field(name);
+        if (field == null) {
+            throw new SearchException("Property `" + sortBy + "` not loaded nor in schema");
+        }
+        return new HitOrder.ByField(field, isDescending);
+    }
+}

@@ -1,0 +1,134 @@
+package io.ringtail.search.match;
+
+import io.ringtail.search.error.Allowance;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.ReaderUtil;
+import org.apache.lucene.util.LongHeap;
+
+/**
+ * Keeps the first hits in an order, out of any number of matches. Confined to the thread that runs the request.
+ *
+ * <p>A heap of hits alone would be slow for the commonest order, the latest first: nearly every match beats all earlier
+ * ones, and would have its id read. So matches first compete by their ranks, which are plain numbers. Only those that
+ * are still in the running at the end of a batch become hits.
+ */
+final class BestHits {
+    private static final int BATCH_SIZE_MAX = 4096;
+    private static final int FIRST_BATCH_SIZE = 64;
+
+    /** Of a hit with its place in the heaps, beside its id and its sort value. */
+    private static final int HIT_BYTES = 96;
+
+    private final IndexReader reader;
+    private final MatchRequest request;
+    private final int countMax;
+    private final Allowance allowance;
+    private final LongHeap bestRanks;
+    private final PriorityQueue<Hit> worstFirst;
+
+    /** A match with a lower rank cannot be among the best. */
+    private long rankMin = Long.MIN_VALUE;
+
+    private int[] docs = new int[FIRST_BATCH_SIZE];
+    private long[] ranks = new long[FIRST_BATCH_SIZE];
+    private float[] relevances = new float[FIRST_BATCH_SIZE];
+    private int batchSize;
+
+    /** @param countMax positive */
+    BestHits(IndexReader reader, MatchRequest request, int countMax, Allowance allowance) {
+        this.reader = reader;
+        this.request = request;
+        this.countMax = countMax;
+        this.allowance = allowance;
+        bestRanks = new LongHeap(Math.min(countMax, FIRST_BATCH_SIZE));
+        worstFirst = new PriorityQueue<>(request.order().reversed());
+    }
+
+    static long heapBytes(Hit hit) {
+        return HIT_BYTES + hit.id().length + hit.sortValue().heapBytes();
+    }
+
+    /** @param doc of the whole reader, and higher than all before */
+    void offer(int doc, long rank, float relevance) throws IOException {
+        if (rank < rankMin) {
+            return;
+        }
+        if (bestRanks.size() == countMax) {
+            rankMin = bestRanks.updateTop(rank);
+        } else {
+            long lowest = bestRanks.push(rank);
+            rankMin = bestRanks.size() == countMax ? lowest : rankMin;
+        }
+        if (batchSize == docs.length) {
+            makeRoom();
+        }
+        docs[batchSize] = doc;
+        ranks[batchSize] = rank;
+        relevances[batchSize++] = relevance;
+    }
+
+    /** The best hits in their order. They stay counted in the allowance. */
+    List<Hit> finish() throws IOException {
+        dropOutranked();
+        admitBatch();
+        List<Hit> hits = new ArrayList<>(worstFirst);
+        hits.sort(request.order());
+        return hits;
+    }
+
+    private void makeRoom() throws IOException {
+        dropOutranked();
+        if (batchSize <= docs.length / 2) {
+            return;
+        }
+        if (docs.length == BATCH_SIZE_MAX) {
+            admitBatch();
+        } else {
+            docs = Arrays.copyOf(docs, 2 * docs.length);
+            ranks = Arrays.copyOf(ranks, docs.length);
+            relevances = Arrays.copyOf(relevances, docs.length);
+        }
+    }
+
+    private void dropOutranked() {
+        int kept = 0;
+        for (int i = 0; i < batchSize; i++) {
+            if (ranks[i] >= rankMin) {
+                docs[kept] = docs[i];
+                ranks[kept] = ranks[i];
+                relevances[kept++] = relevances[i];
+            }
+        }
+        batchSize = kept;
+    }
+
+    private void admitBatch() throws IOException {
+        long bytes = 0;
+        int next = 0;
+        while (next < batchSize) {
+            LeafReaderContext segment = reader.leaves().get(ReaderUtil.subIndex(docs[next], reader.leaves()));
+            HitColumns columns = new HitColumns(reader, segment, request);
+            int end = segment.docBase + segment.reader().maxDoc();
+            for (; next < batchSize && docs[next] < end; next++) {
+                bytes += admit(columns.hit(docs[next] - segment.docBase, relevances[next], Double.NaN));
+            }
+        }
+        batchSize = 0;
+        allowance.take(bytes);
+    }
+
+    /** Returns by how many bytes the kept hits have grown. */
+    private long admit(Hit hit) {
+        if (worstFirst.size() == countMax && request.order().compare(hit, worstFirst.element()) >= 0) {
+            return 0;
+        }
+        worstFirst.add(hit);
+        return heapBytes(hit) - (worstFirst.size() > countMax ? heapBytes(worstFirst.remove()) : 0);
+    }
+}

@@ -1,0 +1,105 @@
+package io.ringtail.search.match;
+
+import io.ringtail.search.expression.WorkMeter;
+import io.ringtail.search.query.Proximity;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Term;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the words of a criterion stand in a document. Phrases, SLOP and INORDER compare these positions. As in Redis, a
+ * group in parentheses stands wherever any of its words stands. Immutable.
+ */
+sealed interface PositionSource {
+    /** Reads one segment, in the order of its documents. */
+    @FunctionalInterface
+    interface Cursor {
+        /** In increasing order and each once; empty if the criterion's words do not match the document. */
+        int[] positions(int doc) throws IOException;
+    }
+
+    Cursor open(LeafReader segment, WorkMeter meter) throws IOException;
+
+    record OfTerm(Term term) implements PositionSource {
+        @Override
+        public Cursor open(LeafReader segment, WorkMeter meter) throws IOException {
+            PostingsEnum postings = segment.postings(term, PostingsEnum.POSITIONS);
+            int[] none = new int[0];
+            return doc -> {
+                if (postings == null || (postings.docID() < doc ? postings.advance(doc) : postings.docID()) != doc) {
+                    return none;
+                }
+                int[] positions = new int[postings.freq()];
+                for (int i = 0; i < positions.length; i++) {
+                    positions[i] = postings.nextPosition();
+                }
+                return positions;
+            };
+        }
+    }
+
+    record AnyOf(List<PositionSource> sources) implements PositionSource {
+        @Override
+        public Cursor open(LeafReader segment, WorkMeter meter) throws IOException {
+            List<Cursor> cursors = openAll(sources, segment, meter);
+            return doc -> union(present(cursors, doc, meter));
+        }
+    }
+
+    record AllOf(List<PositionSource> sources, @Nullable Proximity proximity) implements PositionSource {
+        @Override
+        public Cursor open(LeafReader segment, WorkMeter meter) throws IOException {
+            List<Cursor> cursors = openAll(sources, segment, meter);
+            return doc -> {
+                List<int[]> positions = present(cursors, doc, meter);
+                boolean matches =
+                        positions.size() == cursors.size() && (proximity == null || proximity.holds(positions));
+                return union(matches ? positions : List.of());
+            };
+        }
+    }
+
+    /**
+     * Checks documents that are known to match all operands of a conjunction. An operand without positions has matched by
+     * something other than words, and may stand anywhere.
+     */
+    static CheckedQuery.Check check(
+            List<PositionSource> operands, Proximity proximity, LeafReader segment, WorkMeter meter)
+            throws IOException {
+        List<Cursor> cursors = openAll(operands, segment, meter);
+        return doc -> proximity.holds(present(cursors, doc, meter));
+    }
+
+    private static List<Cursor> openAll(List<PositionSource> sources, LeafReader segment, WorkMeter meter)
+            throws IOException {
+        List<Cursor> cursors = new ArrayList<>(sources.size());
+        for (PositionSource source : sources) {
+            cursors.add(source.open(segment, meter));
+        }
+        return cursors;
+    }
+
+    private static List<int[]> present(List<Cursor> cursors, int doc, WorkMeter meter) throws IOException {
+        List<int[]> found = new ArrayList<>();
+        for (Cursor cursor : cursors) {
+            int[] positions = cursor.positions(doc);
+            meter.spend((1L + positions.length) * Integer.BYTES);
+            if (positions.length > 0) {
+                found.add(positions);
+            }
+        }
+        return found;
+    }
+
+    private static int[] union(List<int[]> lists) {
+        if (lists.size() == 1) {
+            return lists.getFirst();
+        }
+        return lists.stream().flatMapToInt(Arrays::stream).sorted().distinct().toArray();
+    }
+}

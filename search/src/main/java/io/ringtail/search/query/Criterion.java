@@ -1,0 +1,72 @@
+package io.ringtail.search.query;
+
+import io.ringtail.search.schema.Coordinates;
+import io.ringtail.search.schema.SchemaField;
+import io.ringtail.search.text.Language;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What a document must have to match a query, or a part of one. Immutable; nobody changes the arrays. */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public sealed interface Criterion {
+    enum Constant implements Criterion {
+        EVERYTHING,
+        NOTHING
+    }
+
+    /**
+     * A word in any of some text fields.
+     *
+     * @param word in lower case
+     * @param language finds the words of the same stem too; null for this form alone
+     */
+    record Word(
+            List<SchemaField> fields, byte[] word, @Nullable Language language) implements Criterion {}
+
+    /** Any word or tag that fits a pattern, in any of some fields. */
+    record Expansion(List<SchemaField> fields, TermPattern pattern) implements Criterion {}
+
+    /** Any of some tags. They are in lower case unless the field minds case. */
+    record Tags(SchemaField field, List<byte[]> tags) implements Criterion {}
+
+    /** Both bounds are inclusive. */
+    record Range(SchemaField field, double min, double max) implements Criterion {}
+
+    record Circle(SchemaField field, Coordinates center, double radiusMeters) implements Criterion {}
+
+    /** The radius is inclusive. */
+    record VectorRange(SchemaField field, float[] center, double radius, double epsilon) implements Criterion {}
+
+    record Missing(SchemaField field) implements Criterion {}
+
+    record Keys(Set<ByteBuffer> keys) implements Criterion {}
+
+    /** @param proximity what the positions of the operands' words must fulfil, if anything */
+    record And(List<Criterion> operands, @Nullable Proximity proximity) implements Criterion {}
+
+    record Or(List<Criterion> operands) implements Criterion {}
+
+    record Not(Criterion operand) implements Criterion {}
+
+    /** Every document matches, and those that match the operand have a higher score. */
+    record Preferred(Criterion operand) implements Criterion {}
+
+    record Weighted(Criterion operand, double weight) implements Criterion {}
+
+    /** Whether the matches may differ in their scores. */
+    default boolean ranks() {
+        return switch (this) {
+            case Word _, Preferred _, Weighted _ -> true;
+            case Expansion expansion -> expansion.fields().stream().anyMatch(Criterion::isText);
+            case And and -> and.operands().stream().anyMatch(Criterion::ranks);
+            case Or or -> or.operands().stream().anyMatch(Criterion::ranks);
+            case Constant _, Tags _, Range _, Circle _, VectorRange _, Missing _, Keys _, Not _ -> false;
+        };
+    }
+
+    private static boolean isText(SchemaField field) {
+        return field.type() instanceof SchemaField.Text;
+    }
+}

@@ -1,0 +1,34 @@
+package io.ringtail.search.text;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Folds case in the same way for documents and for queries, and in every locale. Pure. */
+public final class LowerCase {
+    private LowerCase() {}
+
+    /** Folds each character of UTF-8. In bytes that are no UTF-8 it folds only the letters of ASCII. */
+    public static byte[] of(byte[] text) {
+        byte[] folded = text;
+        boolean isAscii = true;
+        for (int i = 0; i < text.length; i++) {
+            isAscii &= text[i] >= 0;
+            if (text[i] >= 'A' && text[i] <= 'Z') {
+                folded = folded == text ? text.clone() : folded;
+                folded[i] += 'a' - 'A';
+            }
+        }
+        return isAscii ? folded : ofUnicode(folded);
+    }
+
+    private static byte[] ofUnicode(byte[] text) {
+        String decoded = new String(text, StandardCharsets.UTF_8);
+        if (!Arrays.equals(decoded.getBytes(StandardCharsets.UTF_8), text)) {
+            return text;
+        }
+        // String.toLowerCase looks at the neighbors of a letter, so it could fold a prefix otherwise than its word.
+        StringBuilder folded = new StringBuilder(decoded.length());
+        decoded.codePoints().forEach(character -> folded.appendCodePoint(Character.toLowerCase(character)));
+        return folded.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}
