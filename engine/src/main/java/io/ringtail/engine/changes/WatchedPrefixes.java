@@ -15,10 +15,11 @@ import java.util.List;
  * begin with.
  */
 public final class WatchedPrefixes {
-    public static final WatchedPrefixes NONE = new WatchedPrefixes(0, List.of());
 
     private static final Comparator<Prefix> ORDER =
             Comparator.comparingInt(Prefix::database).thenComparing(Prefix::bytes, Arrays::compareUnsigned);
+
+    public static final WatchedPrefixes NONE = new WatchedPrefixes(0, List.of());
 
     @SuppressWarnings("ArrayRecordComponent") // never compared for equality
     public record Prefix(int database, byte[] bytes) {

@@ -89,7 +89,8 @@ class SearchTest {
         createIndex();
         assertThat(ask("HSET d:1 t a n many")).isEqualTo(":2");
         assertThat(keys("*")).isEqualTo("[:0]");
-        assertThat(ask("FT.INFO i").replace("$", "+").replace(":1", "+1")).contains("hash_indexing_failures, +1");
+        String info = ask("FT.INFO i");
+        assertThat(info.substring(info.indexOf("hash_indexing_failures"))).startsWith("hash_indexing_failures, :1,");
     }
 
     @Test
