@@ -82,6 +82,38 @@ class ArchitectureTest {
             Map.entry("lua", List.of("protocol", "lua.vm", "lua.library")),
             Map.entry("lua.library", List.of("protocol", "lua.vm")),
             Map.entry("lua.vm", List.of("protocol")),
+            Map.entry("search.content", List.of()),
+            Map.entry("search.error", List.of()),
+            Map.entry("search.vector", List.of("search.error")),
+            Map.entry("search.text", List.of("search.error")),
+            Map.entry("search.expression", List.of("search.content", "search.error")),
+            Map.entry("search.argument", List.of("protocol", "search.error", "search.expression")),
+            Map.entry(
+                    "search.aggregate",
+                    List.of("protocol", "search.argument", "search.content", "search.error", "search.expression")),
+            Map.entry(
+                    "search.schema",
+                    List.of("search.argument", "search.content", "search.error", "search.expression", "search.text",
+                            "search.vector")),
+            Map.entry(
+                    "search.query",
+                    List.of("protocol", "search.argument", "search.error", "search.expression", "search.schema",
+                            "search.text", "search.vector")),
+            Map.entry(
+                    "search.document",
+                    List.of("search.content", "search.expression", "search.schema", "search.text", "search.vector")),
+            Map.entry(
+                    "search.index",
+                    List.of("search.content", "search.document", "search.error", "search.schema", "search.vector")),
+            Map.entry(
+                    "search.match",
+                    List.of("search.content", "search.document", "search.error", "search.expression", "search.query",
+                            "search.schema", "search.text", "search.vector")),
+            Map.entry(
+                    "search.inquiry",
+                    List.of("protocol", "search.aggregate", "search.argument", "search.content", "search.document",
+                            "search.error", "search.expression", "search.index", "search.match", "search.query",
+                            "search.schema", "search.text", "search.vector")),
             Map.entry("engine.record", List.of()),
             Map.entry("engine.io", List.of()),
             Map.entry("engine.lock", List.of("engine.record")),

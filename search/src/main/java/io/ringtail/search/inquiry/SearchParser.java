@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the words of FT.SEARCH. Confined to the thread that parses. */
 final class SearchParser {
-    /** Of the offset and the count of LIMIT together. It is the default of Redis' MAXSEARCHRESULTS. */
+    /** Of the offset of LIMIT, and of its count. It is the default of Redis' MAXSEARCHRESULTS. */
     private static final int ROWS_MAX = 1_000_000;
 
     private static final int DEFAULT_LIMIT = 10;

@@ -20,7 +20,7 @@ import org.apache.lucene.util.LongHeap;
  */
 final class BestHits {
     private static final int BATCH_SIZE_MAX = 4096;
-    private static final int FIRST_BATCH_SIZE = 64;
+    private static final int FIRST_BATCH_SIZE = 256;
 
     /** Of a hit with its place in the heaps, beside its id and its sort value. */
     private static final int HIT_BYTES = 96;
@@ -40,6 +40,9 @@ final class BestHits {
     private float[] relevances = new float[FIRST_BATCH_SIZE];
     private int batchSize;
 
+    /** The ranks of so many matches at the start of the batch have competed already. */
+    private int rankedCount;
+
     /** @param countMax positive */
     BestHits(IndexReader reader, MatchRequest request, int countMax, Allowance allowance) {
         this.reader = reader;
@@ -58,12 +61,6 @@ final class BestHits {
     void offer(int doc, long rank, float relevance) throws IOException {
         if (rank < rankMin) {
             return;
-        }
-        if (bestRanks.size() == countMax) {
-            rankMin = bestRanks.updateTop(rank);
-        } else {
-            long lowest = bestRanks.push(rank);
-            rankMin = bestRanks.size() == countMax ? lowest : rankMin;
         }
         if (batchSize == docs.length) {
             makeRoom();
@@ -96,7 +93,16 @@ final class BestHits {
         }
     }
 
+    /** The latest matches compete first. If ranks rise with the documents, those put all others out at once. */
     private void dropOutranked() {
+        for (int i = batchSize - 1; i >= rankedCount; i--) {
+            if (bestRanks.size() < countMax) {
+                long lowest = bestRanks.push(ranks[i]);
+                rankMin = bestRanks.size() == countMax ? lowest : rankMin;
+            } else if (ranks[i] > rankMin) {
+                rankMin = bestRanks.updateTop(ranks[i]);
+            }
+        }
         int kept = 0;
         for (int i = 0; i < batchSize; i++) {
             if (ranks[i] >= rankMin) {
@@ -106,6 +112,7 @@ final class BestHits {
             }
         }
         batchSize = kept;
+        rankedCount = kept;
     }
 
     private void admitBatch() throws IOException {
@@ -120,6 +127,7 @@ final class BestHits {
             }
         }
         batchSize = 0;
+        rankedCount = 0;
         allowance.take(bytes);
     }
 

@@ -155,7 +155,7 @@ final class QueryTranslator {
             List<Term> forms = forms(word, field);
             SynonymQuery.Builder synonyms = new SynonymQuery.Builder(DocumentLayout.valuesOf(field));
             forms.forEach(synonyms::addTerm);
-            countClause();
+            countClause(forms.getFirst().bytes().length);
             alternatives.add(boosted(
                     forms.size() == 1 ? new TermQuery(forms.getFirst()) : synonyms.build(), weight * weightOf(field)));
         }
@@ -249,24 +249,24 @@ final class QueryTranslator {
     private PositionSource positionsOfTerms(List<Term> terms) {
         List<PositionSource> sources = new ArrayList<>();
         for (Term term : terms) {
-            countClause();
+            countClause(term.bytes().length);
             sources.add(new PositionSource.OfTerm(term));
         }
         return new PositionSource.AnyOf(sources);
     }
 
     private Query leaf(Query query, double weight) {
-        countClause();
+        countClause(0);
         return boosted(new ConstantScoreQuery(query), weight);
     }
 
-    private void countClause() {
+    private void countClause(int termBytes) {
         if (++clauseCount > CLAUSES_MAX) {
             throw new SearchException("A query may have at most " + CLAUSES_MAX
                     + " clauses, and a word is a clause in each field in which it is looked for");
         }
-        allowance.take(CLAUSE_BYTES);
-        meter.spend(CLAUSE_BYTES);
+        allowance.take(CLAUSE_BYTES + termBytes);
+        meter.spend(CLAUSE_BYTES + termBytes);
     }
 
     private static double weightOf(SchemaField field) {

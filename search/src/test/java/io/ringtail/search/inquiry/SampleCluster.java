@@ -263,7 +263,7 @@ final class SampleCluster implements AutoCloseable, ContentSource {
                 .containsExactlyElementsOf(transcript.lines().toList());
     }
 
-    /** Each line is a query, {@code ->}, and the keys that it finds in their order, or the error. */
+    /** Each line is a query, {@code ->}, and the keys that it finds, sorted, or the error. */
     void expectKeys(String options, String transcript) throws IOException {
         List<String> actual = new ArrayList<>();
         for (String line : transcript.lines().toList()) {
