@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An aggregation that is ready to run. Every node derives the same plan from the same words. Immutable.
  *
- * <p>The pipeline is a list of stages, each of which ends in a GROUPBY or in a window of sorted rows. Each node runs the
- * first stage on its matches, and sends the state of that stage: its groups, or its best rows. The client's node merges
- * the states, and runs the other stages. One node alone takes the same path. With a KNN query the first stage is only
- * the window of the nearest rows, because no step may see a row that a nearer row of another node displaces.
+ * <p>The pipeline is a list of stages, each of which ends in a GROUPBY or in a window of sorted rows. Each node runs
+ * the first stage on its matches, and sends the state of that stage: its groups, or its best rows. The client's node
+ * merges the states, and runs the other stages. One node alone takes the same path. With a KNN query the first stage is
+ * only the window of the nearest rows, because no step may see a row that a nearer row of another node displaces.
  */
 public final class AggregatePlan {
     private final RowLoader loader;

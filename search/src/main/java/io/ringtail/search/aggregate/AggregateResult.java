@@ -13,7 +13,9 @@ public final class AggregateResult {
     private final RowLayout layout;
     private final ArrayDeque<AggregateRow> rows;
 
-    /** The groups of the last GROUPBY, or else the matches of the query. As in Redis, FILTER and LIMIT do not lower it. */
+    /**
+     * The groups of the last GROUPBY, or else the matches of the query. As in Redis, FILTER and LIMIT do not lower it.
+     */
     private final long total;
 
     private int pageSize;

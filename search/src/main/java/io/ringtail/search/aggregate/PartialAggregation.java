@@ -29,9 +29,9 @@ public final class PartialAggregation {
     }
 
     /**
-     * Counts a match that cannot be in the result, and returns true. Otherwise it does nothing, and the caller reads the
-     * match and adds it. So a LIMIT without a SORTBY reads few documents. To stop at the first rows instead would give
-     * pages that overlap, and a wrong count.
+     * Counts a match that cannot be in the result, and returns true. Otherwise it does nothing, and the caller reads
+     * the match and adds it. So a LIMIT without a SORTBY reads few documents. To stop at the first rows instead would
+     * give pages that overlap, and a wrong count.
      */
     public boolean maybeSkip(long writtenHlc) {
         if (!(state instanceof TopRows top && top.excludes(writtenHlc))) {

@@ -107,7 +107,9 @@ final class ValueReducers {
         }
     }
 
-    /** RANDOM_SAMPLE: each value draws a random position, and the first positions win. Unlike reservoirs, these merge. */
+    /**
+     * RANDOM_SAMPLE: each value draws a random position, and the first positions win. Unlike reservoirs, these merge.
+     */
     static final class RandomSample implements MergeableState<Datum> {
         private final int column;
         private final TopRows top;

@@ -9,8 +9,8 @@ import java.util.Map;
  * The selected parts of one key, all of one moment. Immutable; nobody changes the arrays.
  *
  * @param values of a hash, the selected fields that it has, each once. Of a JSON document, one value for each selected
- *     path: the text of a JSON array of all matches, which may be empty. The whole document is the one match of the path
- *     {@code $}
+ *     path: the text of a JSON array of all matches, which may be empty. The whole document is the one match of the
+ *     path {@code $}
  * @param writtenHlc when the key was last written; unsigned, and comparable between nodes
  * @param expiryMillis when the key or one of its fields expires next, or {@link Long#MAX_VALUE}
  */

@@ -14,8 +14,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the value of a hash field, or the matches of a JSON path, as the type of a schema field. In JSON, an array stands
- * for its elements and null stands for no value. Pure.
+ * Reads the value of a hash field, or the matches of a JSON path, as the type of a schema field. In JSON, an array
+ * stands for its elements and null stands for no value. Pure.
  */
 final class FieldValues {
     /** Of the values in one field of one key. */

@@ -11,7 +11,9 @@ public interface Allowance {
         public void take(long bytes) {}
     };
 
-    /** Throws a {@link SearchException} if the time is over. It reads a clock, so a tight loop calls it now and then. */
+    /**
+     * Throws a {@link SearchException} if the time is over. It reads a clock, so a tight loop calls it now and then.
+     */
     void checkTime();
 
     /** Counts heap that the request keeps, or gives it back if the number is negative. Throws if there is no room. */

@@ -1,5 +1,6 @@
 /**
- * How a request is refused, and the bounds on its time and memory. It uses no other package. Read {@link Allowance} first.
+ * How a request is refused, and the bounds on its time and memory. It uses no other package. Read {@link Allowance}
+ * first.
  */
 @NullMarked
 package io.ringtail.search.error;

@@ -2,7 +2,9 @@ package io.ringtail.search.expression;
 
 import java.util.List;
 
-/** A parsed expression, or a part of one. {@link ExpressionParser} builds it, and {@link Evaluator} runs it. Immutable. */
+/**
+ * A parsed expression, or a part of one. {@link ExpressionParser} builds it, and {@link Evaluator} runs it. Immutable.
+ */
 public sealed interface ExpressionNode {
     record Literal(Datum value) implements ExpressionNode {}
 

@@ -68,7 +68,9 @@ enum InfixOperator {
         return number;
     }
 
-    /** A number makes the other operand a number if it can. Two strings compare as bytes, even if both spell numbers. */
+    /**
+     * A number makes the other operand a number if it can. Two strings compare as bytes, even if both spell numbers.
+     */
     private static int compare(Datum left, Datum right) {
         if (left instanceof Datum.Absent || right instanceof Datum.Absent) {
             return Boolean.compare(right instanceof Datum.Absent, left instanceof Datum.Absent);

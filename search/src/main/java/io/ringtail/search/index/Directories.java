@@ -12,8 +12,8 @@ import org.apache.lucene.store.NRTCachingDirectory;
 import org.apache.lucene.store.NoLockFactory;
 
 /**
- * Makes Lucene's directories. They take no lock, because the node has locked all of its data. This is a class of its own
- * so that {@link IndexStorage} loads no class of Lucene. It has no state.
+ * Makes Lucene's directories. They take no lock, because the node has locked all of its data. This is a class of its
+ * own so that {@link IndexStorage} loads no class of Lucene. It has no state.
  */
 final class Directories {
     private Directories() {}

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says which keys have a document, with what fingerprint and until when. Lucene can answer that only for what a refresh
- * has shown, and a refresh for each write would be far too slow. So later changes are kept in a map, which counts toward
- * the budget of the buffers. Confined to the indexer.
+ * has shown, and a refresh for each write would be far too slow. So later changes are kept in a map, which counts
+ * toward the budget of the buffers. Confined to the indexer.
  */
 final class DocumentDirectory {
     /** Of an entry in the map, beside its id. */

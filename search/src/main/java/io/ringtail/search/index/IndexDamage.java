@@ -34,8 +34,8 @@ final class IndexDamage {
     }
 
     /**
-     * Whether a failure is of a kind that wrong bytes cause. Lucene verifies no checksum while it searches, so it decodes
-     * such bytes into offsets and sizes that make no sense.
+     * Whether a failure is of a kind that wrong bytes cause. Lucene verifies no checksum while it searches, so it
+     * decodes such bytes into offsets and sizes that make no sense.
      */
     static boolean isSuspicious(Throwable failure) {
         return failure instanceof IndexOutOfBoundsException

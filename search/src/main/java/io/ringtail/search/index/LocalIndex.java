@@ -112,7 +112,8 @@ public final class LocalIndex implements Closeable {
 
     /**
      * Makes the document of a key what its content says, or deletes it. Does nothing if the indexed values are the same
-     * and expire no sooner, unless the stored expiry has come. A value of the wrong type keeps the key out, and is counted.
+     * and expire no sooner, unless the stored expiry has come. A value of the wrong type keeps the key out, and is
+     * counted.
      */
     public void update(byte[] id, @Nullable Content content, long nowMillis) throws IOException {
         asIndexer(() -> {
@@ -156,8 +157,8 @@ public final class LocalIndex implements Closeable {
     }
 
     /**
-     * Ids whose stored expiry is at or before a time, refreshed or not. The caller updates them all. After an empty answer
-     * {@link #nextExpiryMillis} lies behind that time.
+     * Ids whose stored expiry is at or before a time, refreshed or not. The caller updates them all. After an empty
+     * answer {@link #nextExpiryMillis} lies behind that time.
      */
     public List<byte[]> expired(long nowMillis, int countMax) throws IOException {
         return asIndexer(() -> documents.expired(nowMillis, countMax));
@@ -249,7 +250,10 @@ public final class LocalIndex implements Closeable {
         }
     }
 
-    /** Drops what is not committed, aborts its merge, and lets running searches finish. Later ones get a SearchException. */
+    /**
+     * Drops what is not committed, aborts its merge, and lets running searches finish. Later ones get a
+     * SearchException.
+     */
     @Override
     public void close() throws IOException {
         if (!isClosed) {
@@ -340,7 +344,10 @@ public final class LocalIndex implements Closeable {
         old.reader().decRef();
     }
 
-    /** Runs work of the indexer, and turns all the ways in which Lucene reports broken files or disks into an IOException. */
+    /**
+     * Runs work of the indexer, and turns all the ways in which Lucene reports broken files or disks into an
+     * IOException.
+     */
     private <T> T asIndexer(IOSupplier<T> work) throws IOException {
         if (isClosed) {
             throw new IllegalStateException("the index " + definition.name() + " is closed");

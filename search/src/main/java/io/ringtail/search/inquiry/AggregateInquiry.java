@@ -25,7 +25,9 @@ import java.util.List;
 import org.apache.lucene.util.Attribute;
 import org.jspecify.annotations.Nullable;
 
-/** FT.AGGREGATE: feeds the matches of the query into the pipeline. The answer of a node is its plan's part. Immutable. */
+/**
+ * FT.AGGREGATE: feeds the matches of the query into the pipeline. The answer of a node is its plan's part. Immutable.
+ */
 final class AggregateInquiry implements Inquiry {
     private final MatchRequest matching;
     private final AggregatePlan plan;

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the answer of one node. Numbers are big endian, and bytes follow their size as an int. The buffer is counted in
- * the allowance. Confined to the thread that runs the request.
+ * Writes the answer of one node. Numbers are big endian, and bytes follow their size as an int. The buffer is counted
+ * in the allowance. Confined to the thread that runs the request.
  */
 final class AnswerWriter {
     private static final int BYTES_MAX = 512 << 20;

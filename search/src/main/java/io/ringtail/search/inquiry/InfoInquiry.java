@@ -12,8 +12,8 @@ import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 
 /**
- * FT.INFO. Documents and failures count once in the cluster. Sizes are summed over the nodes that answer, with all their
- * replicas. Immutable.
+ * FT.INFO. Documents and failures count once in the cluster. Sizes are summed over the nodes that answer, with all
+ * their replicas. Immutable.
  *
  * <pre>
  * answer = documents:i64 failures:i64 diskBytes:i64 segments:i64 vectorsOutsideGraphs:i64 indexedShare:f64

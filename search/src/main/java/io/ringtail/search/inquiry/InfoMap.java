@@ -52,7 +52,9 @@ final class InfoMap {
         writeEntries(reply);
     }
 
-    /** In RESP2 the flags follow the entries in the same array. In RESP3 they are a list under the name {@code flags}. */
+    /**
+     * In RESP2 the flags follow the entries in the same array. In RESP3 they are a list under the name {@code flags}.
+     */
     void writeWithFlags(ReplyWriter reply, List<String> flags) {
         if (reply.protocolVersion() == 3) {
             texts("flags", flags).write(reply);

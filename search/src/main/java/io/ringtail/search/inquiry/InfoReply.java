@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply to FT.INFO. Clients read it by position, so the order is fixed up to the stop words. Figures about the insides
- * of Redis are there for that reason alone, and are 0. Immutable.
+ * The reply to FT.INFO. Clients read it by position, so the order is fixed up to the stop words. Figures about the
+ * insides of Redis are there for that reason alone, and are 0. Immutable.
  *
  * @param indexedShare of the node that is furthest behind
  */

@@ -126,7 +126,9 @@ final class Projection {
         return payloadField == null ? null : shown(row.content().byName().get(payloadField));
     }
 
-    /** As in Redis, the first match of a JSON path has no quotes if it is a string, and is 1 or 0 if it is a boolean. */
+    /**
+     * As in Redis, the first match of a JSON path has no quotes if it is a string, and is 1 or 0 if it is a boolean.
+     */
     private byte @Nullable [] shown(byte @Nullable [] stored) {
         if (stored == null || !definition.isOnJson()) {
             return stored;

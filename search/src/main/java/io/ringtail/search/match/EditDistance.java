@@ -6,8 +6,8 @@ import java.util.stream.IntStream;
 import org.apache.lucene.util.BytesRef;
 
 /**
- * Compares terms with one word by their Levenshtein distance, with the table of Wagner and Fischer. Lucene's automata end
- * at a distance of two, and Redis has three. Confined to one thread.
+ * Compares terms with one word by their Levenshtein distance, with the table of Wagner and Fischer. Lucene's automata
+ * end at a distance of two, and Redis has three. Confined to one thread.
  */
 final class EditDistance {
     /** The term is within the distance. */

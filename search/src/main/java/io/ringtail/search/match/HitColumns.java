@@ -55,8 +55,8 @@ final class HitColumns {
     }
 
     /**
-     * A number that is cheap to get and agrees with the order: a hit with a higher rank comes earlier. Among equal ranks
-     * only the hits themselves can tell.
+     * A number that is cheap to get and agrees with the order: a hit with a higher rank comes earlier. Among equal
+     * ranks only the hits themselves can tell.
      */
     long rank(int doc, float relevance) throws IOException {
         if (sortsByNumber) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the contents of hits from the store, which may be ahead of the index. A row must never show values that do not
- * match its query. So while the store may be ahead, the indexed values are read too. If they have changed, the query runs
- * once more on an index of that one key.
+ * match its query. So while the store may be ahead, the indexed values are read too. If they have changed, the query
+ * runs once more on an index of that one key.
  *
  * <p>Confined to the thread that runs the request.
  */
@@ -48,7 +48,9 @@ public final class HitLoader {
         this.allowance = allowance;
     }
 
-    /** Null if the key is gone or no longer matches. If nothing is wanted, nothing is read, and the index is believed. */
+    /**
+     * Null if the key is gone or no longer matches. If nothing is wanted, nothing is read, and the index is believed.
+     */
     public @Nullable Loaded load(Hit hit) throws IOException {
         if (wanted.isEmpty()) {
             return new Loaded(hit, NOTHING, matches.distances(hit));

@@ -5,8 +5,8 @@ import io.ringtail.search.schema.SchemaField;
 import java.util.Comparator;
 
 /**
- * The order of a result, which is the same on all nodes. Hits without a value come last in both directions. As in Redis,
- * SORTBY with DESC also reverses the order of ties. Immutable.
+ * The order of a result, which is the same on all nodes. Hits without a value come last in both directions. As in
+ * Redis, SORTBY with DESC also reverses the order of ties. Immutable.
  */
 public sealed interface HitOrder extends Comparator<Hit> {
     /** The highest score first. */

@@ -65,8 +65,8 @@ sealed interface PositionSource {
     }
 
     /**
-     * Checks documents that are known to match all operands of a conjunction. An operand without positions has matched by
-     * something other than words, and may stand anywhere.
+     * Checks documents that are known to match all operands of a conjunction. An operand without positions has matched
+     * by something other than words, and may stand anywhere.
      */
     static CheckedQuery.Check check(
             List<PositionSource> operands, Proximity proximity, LeafReader segment, WorkMeter meter)

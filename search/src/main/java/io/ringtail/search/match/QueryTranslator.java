@@ -162,7 +162,10 @@ final class QueryTranslator {
         return join(alternatives, Occur.SHOULD);
     }
 
-    /** The word itself, the words that have its stem, and the stem as a word, since a word is not stored as its own stem. */
+    /**
+     * The word itself, the words that have its stem, and the stem as a word, since a word is not stored as its own
+     * stem.
+     */
     private static List<Term> forms(Criterion.Word word, SchemaField field) {
         String name = DocumentLayout.valuesOf(field);
         Term itself = new Term(name, DocumentLayout.term(word.word()));

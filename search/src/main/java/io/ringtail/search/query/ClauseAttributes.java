@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of a clause, as in {@code =>{$weight: 2; $slop: 1}}. Each is null unless the query names it. Confined to
- * the thread that parses.
+ * The attributes of a clause, as in {@code =>{$weight: 2; $slop: 1}}. Each is null unless the query names it. Confined
+ * to the thread that parses.
  */
 final class ClauseAttributes {
     private static final double WEIGHT_MAX = 1e9;

@@ -44,7 +44,9 @@ final class FieldClauseParser {
         return new Reference(text.name(), offset);
     }
 
-    /** The field, if it has a type. Otherwise dialect 1 gets null and finds nothing, and later dialects get an error. */
+    /**
+     * The field, if it has a type. Otherwise dialect 1 gets null and finds nothing, and later dialects get an error.
+     */
     @Nullable
     SchemaField resolve(Reference reference, String type) {
         SchemaField field = options.definition().field(reference.name());

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The bytes of a query and the offset up to which they are read. There is no separate lexer, because the same bytes mean
- * different things within braces, brackets and quotes. Confined to the thread that parses.
+ * The bytes of a query and the offset up to which they are read. There is no separate lexer, because the same bytes
+ * mean different things within braces, brackets and quotes. Confined to the thread that parses.
  */
 final class QueryText {
     /** What {@link #peek} returns behind the last byte. */

@@ -9,8 +9,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the criteria for numbers and for geo radii, which both the query and the options of a request can state. A field
- * that is unknown or has another type matches nothing. Pure.
+ * Builds the criteria for numbers and for geo radii, which both the query and the options of a request can state. A
+ * field that is unknown or has another type matches nothing. Pure.
  */
 final class Ranges {
     private Ranges() {}

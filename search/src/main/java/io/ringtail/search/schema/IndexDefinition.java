@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What FT.CREATE has said, with the fields that FT.ALTER has added. The words of the command are its stored form, and two
- * definitions are equal if their names and words are.
+ * What FT.CREATE has said, with the fields that FT.ALTER has added. The words of the command are its stored form, and
+ * two definitions are equal if their names and words are.
  *
  * <p>Immutable. Loads no class of Lucene.
  */
@@ -134,8 +134,8 @@ public final class IndexDefinition {
     }
 
     /**
-     * The field of the hash or the JSON path that a request means by a name. It need not be in the schema. Null if no key
-     * of this index can have such a value.
+     * The field of the hash or the JSON path that a request means by a name. It need not be in the schema. Null if no
+     * key of this index can have such a value.
      */
     public @Nullable String identifier(String name) {
         SchemaField field = field(name);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random documents are written, replaced and deleted on one or three nodes that commit and restart, and random queries must
- * equal a plain scan. {@code -Dringtail.search.rounds=N} runs more histories.
+ * Random documents are written, replaced and deleted on one or three nodes that commit and restart, and random queries
+ * must equal a plain scan. {@code -Dringtail.search.rounds=N} runs more histories.
  */
 class SearchPropertyTest {
     private static final List<String> WORDS = List.of("ant", "anchor", "bee", "beef", "cat", "cart", "dog", "éel");
