@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.apache.lucene.index.FilterMergePolicy;
-import org.apache.lucene.index.LogDocMergePolicy;
+import org.apache.lucene.index.LogByteSizeMergePolicy;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.MergeTrigger;
 import org.apache.lucene.index.SegmentCommitInfo;
@@ -57,8 +57,9 @@ final class GraphMergePolicy extends FilterMergePolicy {
     }
 
     private static MergePolicy smallMerges() {
-        LogDocMergePolicy policy = new LogDocMergePolicy();
-        policy.setMinMergeDocs(1);
+        LogByteSizeMergePolicy policy = new LogByteSizeMergePolicy();
+        // With Lucene's floor, every few writes would rewrite megabytes.
+        policy.setMinMergeMB(0);
         policy.setMaxMergeDocs(VectorFormat.GRAPH_DOCS_MIN - 1);
         return policy;
     }
