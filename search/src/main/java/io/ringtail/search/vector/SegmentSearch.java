@@ -35,7 +35,7 @@ final class SegmentSearch {
     /** The clock is read after about 0.1 ms of arithmetic. */
     private static final int ELEMENTS_PER_TIME_CHECK = 1 << 18;
 
-    /** Follows the links of rejected vectors too. Lucene's shortcut for filters (ACORN) loses recall. */
+    /** Follows the links of rejected vectors too. Lucene's shortcut for filters (ACORN) trades recall for speed. */
     private static final KnnSearchStrategy FOLLOW_ALL_LINKS = new KnnSearchStrategy.Hnsw(0);
 
     private final FloatVectorValues vectors;

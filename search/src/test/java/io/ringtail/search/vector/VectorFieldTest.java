@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.lucene.index.memory.MemoryIndex;
 import org.apache.lucene.search.BooleanClause.Occur;
 import org.apache.lucene.search.BooleanQuery;
 import org.apache.lucene.search.Query;
+import org.apache.lucene.util.hnsw.HnswGraph;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,14 +115,22 @@ class VectorFieldTest {
     }
 
     @Test
-    void copiesOfVectorsDoNotTrapASearch() throws IOException {
-        try (TrialIndex index = new TrialIndex(options(Algorithm.HNSW, 6, DistanceMetric.L2, 8, 40), MERGE_BYTES)) {
-            for (int id = 0; id < 3000; id++) {
-                index.put(id, index.randomVector(new Random(id % 10 < 3 ? id % 40 : id)));
+    void copiesOfAVectorLinkToOtherVectorsToo() throws IOException {
+        try (TrialIndex index = new TrialIndex(options(Algorithm.HNSW, 6, DistanceMetric.L2, 8, 100), MERGE_BYTES)) {
+            List<float[]> originals =
+                    Stream.generate(() -> index.randomVector(random)).limit(300).toList();
+            for (int id = 0; id < 2400; id++) {
+                index.put(id, originals.get(id % originals.size()));
             }
             index.refresh();
 
-            assertThat(recall(index, 3000)).isGreaterThan(0.9);
+            HnswGraph graph =
+                    SegmentSearch.graphOf(index.reader().leaves().getFirst().reader(), "v");
+            int linkedOnlyToCopies = 0;
+            for (int id = 0; id < graph.size(); id++) {
+                linkedOnlyToCopies += linksOnlyToCopies(graph, id, originals.size()) ? 1 : 0;
+            }
+            assertThat(linkedOnlyToCopies).isLessThan(graph.size() / 10);
         }
     }
 
@@ -151,6 +161,16 @@ class VectorFieldTest {
                 .isOne();
         assertThat(matchesIn(document, field.within(new float[2], 24.9, 0.01, Allowance.UNLIMITED)))
                 .isZero();
+    }
+
+    private static boolean linksOnlyToCopies(HnswGraph graph, int id, int originalCount) throws IOException {
+        graph.seek(0, id);
+        for (int i = graph.neighborCount(); i > 0; i--) {
+            if (graph.nextNeighbor() % originalCount != id % originalCount) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static int matchesIn(MemoryIndex document, Query query) throws IOException {
