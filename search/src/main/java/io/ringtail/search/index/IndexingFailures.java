@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +19,14 @@ public final class IndexingFailures {
     /** Of the key that is remembered. */
     private static final int KEY_BYTES_MAX = 1024;
 
+    private static final int RECENT_WRITES_MAX = 256;
+
     /** The latest failure since the index was opened. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Latest(String reason, byte[] key) {}
 
     private final Map<Integer, Long> countsBySlot = new TreeMap<>();
+    private final SequencedSet<Long> recentWrites = new LinkedHashSet<>();
     private long total;
     private @Nullable Latest latest;
 
@@ -33,7 +38,14 @@ public final class IndexingFailures {
         }
     }
 
-    synchronized void count(byte[] id, String reason) {
+    /** @param write tells the writes of one key apart. A scan and the change list may both bring the same write */
+    synchronized void count(byte[] id, long write, String reason) {
+        if (!recentWrites.add(write * 31 + Arrays.hashCode(id))) {
+            return;
+        }
+        if (recentWrites.size() > RECENT_WRITES_MAX) {
+            recentWrites.removeFirst();
+        }
         add(DocumentId.slot(id), 1);
         byte[] key = DocumentId.key(id);
         latest = new Latest(reason, Arrays.copyOf(key, Math.min(key.length, KEY_BYTES_MAX)));

@@ -286,7 +286,7 @@ public final class LocalIndex implements Closeable {
         try {
             fields = mapper.map(id, content, fingerprint);
         } catch (UnfitValueException unfit) {
-            failures.count(id, Objects.requireNonNull(unfit.getMessage()));
+            failures.count(id, content.writtenHlc() ^ fingerprint, Objects.requireNonNull(unfit.getMessage()));
             hasUncommittedFailures = true;
         }
         if (fields != null) {

@@ -63,6 +63,8 @@ class LocalIndexTest {
         IndexHome home = home(Runnable::run);
         try (LocalIndex index = home.open("a", DEFINITION)) {
             index.update(id(1), content("1", 500), 0);
+            // The second one is the same write, and is not counted again.
+            index.update(id(2), content("x", NEVER), 0);
             index.update(id(2), content("x", NEVER), 0);
             index.commit(Map.of("position", "7"));
             index.update(id(3), content("3", NEVER), 0);
