@@ -107,6 +107,17 @@ class SearchTest {
     }
 
     @Test
+    void theOlderCommandDeletesAKey() throws IOException {
+        createIndex();
+        run("HSET d:1 t a n 1", "HSET d:2 t a n 2");
+        assertThat(ask("FT.DEL other d:1")).isEqualTo("-Unknown index name");
+        assertThat(ask("FT.DEL i d:1")).isEqualTo(":1");
+        assertThat(ask("FT.DEL i d:1 DD")).isEqualTo(":0");
+        assertThat(keys("*")).isEqualTo("[:1, $d:2]");
+        assertThat(ask("FT.MGET i d:2")).endsWith("search does not support it");
+    }
+
+    @Test
     void skipInitialScanLeavesOlderKeysOut() throws IOException {
         run("HSET d:1 n 1", "FT.CREATE i SKIPINITIALSCAN SCHEMA n NUMERIC", "HSET d:2 n 2");
         assertThat(keys("*")).isEqualTo("[:1, $d:2]");

@@ -20,6 +20,7 @@ public final class AggregateResult {
 
     private int pageSize;
     private long bytes;
+    private boolean isFirstPage = true;
     private boolean hasMore = true;
 
     AggregateResult(RowLayout layout, List<AggregateRow> rows, long total, CursorOptions cursor) {
@@ -31,18 +32,20 @@ public final class AggregateResult {
     }
 
     public void writeAll(ReplyWriter reply) {
-        write(reply, rows.size());
+        write(reply, total, rows.size());
     }
 
     /**
-     * Writes one page, without the id of the cursor. If the writer refuses the reply, no row is lost.
+     * Writes one page, without the id of the cursor. The first page tells the total, and each later one counts its own
+     * rows. If the writer refuses the reply, no row is lost.
      *
      * @param count of rows; 0 for the count that was named last
      */
     public void writeNext(ReplyWriter reply, int count) {
         pageSize = count > 0 ? count : pageSize;
         int written = Math.min(pageSize, rows.size());
-        write(reply, written);
+        write(reply, isFirstPage ? total : written, written);
+        isFirstPage = false;
         for (int i = 0; i < written; i++) {
             bytes -= rows.remove().heapBytes();
         }
@@ -59,11 +62,11 @@ public final class AggregateResult {
         return bytes;
     }
 
-    private void write(ReplyWriter reply, int count) {
+    private void write(ReplyWriter reply, long shownTotal, int count) {
         Iterator<AggregateRow> page = rows.iterator();
         if (reply.protocolVersion() == 2) {
             reply.arrayHeader(1 + count);
-            reply.integer(total);
+            reply.integer(shownTotal);
             for (int i = 0; i < count; i++) {
                 layout.write(page.next(), reply);
             }
@@ -84,7 +87,7 @@ public final class AggregateResult {
             reply.arrayHeader(0);
         }
         reply.simpleString("total_results");
-        reply.integer(total);
+        reply.integer(shownTotal);
         reply.simpleString("warning");
         reply.arrayHeader(0);
     }

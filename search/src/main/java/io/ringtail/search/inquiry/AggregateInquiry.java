@@ -127,7 +127,7 @@ final class AggregateInquiry implements Inquiry {
                             field.identifier(),
                             field.type() instanceof SchemaField.Numeric,
                             field.has(SchemaField.Flag.SORTABLE),
-                            field.isFolded() && !isOnJson());
+                            field.isFolded());
         }
 
         @Override

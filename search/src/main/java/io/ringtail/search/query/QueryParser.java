@@ -188,15 +188,33 @@ public final class QueryParser {
         }
         text.expect(":");
         if (references.size() == 1 && text.takes("{")) {
-            List<Criterion> alternatives = TagParser.parse(text, clauses.resolve(first, "TAG"));
-            countOperands(Math.max(0, alternatives.size() - 1));
-            return alternatives.size() == 1 ? alternatives.getFirst() : new Criterion.Or(alternatives);
+            return anyOf(TagParser.parse(text, clauses.resolve(first, "TAG")));
+        }
+        if (references.size() == 1 && text.takes("({")) {
+            return tagLists(clauses.resolve(first, "TAG"));
         }
         if (references.size() == 1 && text.takes("[")) {
             return clauses.bracketed(first);
         }
         List<SchemaField> fields = textFields(references);
         return options.isFirstDialect() ? choice(() -> operand(fields), text::isAtWord) : operand(fields);
+    }
+
+    /** Takes the rest of {@code ({a}|{b})}, which is how LangChain.js asks for one of several tags. */
+    private Criterion tagLists(@Nullable SchemaField field) {
+        List<Criterion> lists = new ArrayList<>(List.of(anyOf(TagParser.parse(text, field))));
+        while (text.takes("|")) {
+            countOperands(1);
+            text.expect("{");
+            lists.add(anyOf(TagParser.parse(text, field)));
+        }
+        text.expect(")");
+        return new Criterion.Or(lists);
+    }
+
+    private Criterion anyOf(List<Criterion> alternatives) {
+        countOperands(Math.max(0, alternatives.size() - 1));
+        return alternatives.size() == 1 ? alternatives.getFirst() : new Criterion.Or(alternatives);
     }
 
     /** INFIELDS also limits the words that have a field of their own. */

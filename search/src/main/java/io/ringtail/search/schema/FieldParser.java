@@ -59,8 +59,9 @@ final class FieldParser {
             case "GEOSHAPE" -> throw SearchException.unsupported("GEOSHAPE");
             default -> throw new SearchException("Invalid field type for field `" + name + "`");
         };
+        // Redis sorts only the text of hashes by its lower case, and FT.INFO shows UNF for the rest.
         if (flags.contains(Flag.SORTABLE)
-                && (type instanceof SchemaField.Numeric || flags.contains(Flag.CASESENSITIVE))) {
+                && (isOnJson || type instanceof SchemaField.Numeric || flags.contains(Flag.CASESENSITIVE))) {
             flags.add(Flag.UNF);
         }
         return new SchemaField(index, identifier, name, type, Collections.unmodifiableSet(flags));

@@ -161,9 +161,9 @@ class AggregatePlanTest {
                         + " total_results=4 warning=[]}");
         assertThat(result.bytes()).isPositive();
         assertThat(SampleIndex.show(2, reply -> result.writeNext(reply, 3)))
-                .isEqualTo("[4 [__key p2] [__key p3] [__key p4]]");
+                .isEqualTo("[3 [__key p2] [__key p3] [__key p4]]");
         assertThat(result.hasMore()).isTrue();
-        assertThat(SampleIndex.show(2, reply -> result.writeNext(reply, 0))).isEqualTo("[4]");
+        assertThat(SampleIndex.show(2, reply -> result.writeNext(reply, 0))).isEqualTo("[0]");
         assertThat(result.hasMore()).isFalse();
         assertThat(result.bytes()).isZero();
     }

@@ -104,6 +104,15 @@ class InquiriesTest {
     }
 
     @Test
+    void sortableTextOfJsonKeepsItsCase() throws IOException {
+        try (SampleCluster index = new SampleCluster("ON JSON SCHEMA $.t AS t TEXT SORTABLE")) {
+            index.json("lower", "{'t':'apple'}");
+            index.json("upper", "{'t':'Pear'}");
+            index.expect("SEARCH * NOCONTENT SORTBY t -> [2 upper lower]");
+        }
+    }
+
+    @Test
     void jsonPathsMayMatchManyValues() throws IOException {
         try (SampleCluster index = new SampleCluster(
                 "ON JSON SCHEMA $.t[*] AS t TEXT $.g AS g TAG INDEXMISSING" + " $.n AS n NUMERIC $.v AS v " + VECTOR)) {

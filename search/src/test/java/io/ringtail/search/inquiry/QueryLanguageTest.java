@@ -140,6 +140,9 @@ class QueryLanguageTest {
             @tag:{ dark   blue } -> a
             @tag:{dark\\ blue | x\\|y} -> a b
             @tag:{dark} -> none
+            @tag:({red}|{dark} | {x\\|y}) -> a b
+            @tag:({red}) -> a
+            @tag:({red}|dark) -> -Syntax error at offset 12 near dark
             @tag:{a\\-b\\@c\\.d} -> b
             @tag:{"a-b@c.d"} -> b
             @tag:{$t} -> b

@@ -17,7 +17,8 @@ public final class CommandErrors {
     private static final int MAX_ECHO_BYTES = 128;
 
     private static final Pattern LEFT_OUT_OF_SEARCH = Pattern.compile(
-            "(?i)ft\\.(config|dict(add|del|dump)|explain(cli)?|hybrid|profile|spellcheck|sug(add|del|get|len)|syn(dump|update))");
+            "(?i)ft\\.(add|config|debug|dict(add|del|dump)|explain(cli)?|m?get|hybrid|profile|spellcheck"
+                    + "|sug(add|del|get|len)|syn(dump|update))");
 
     private CommandErrors() {}
 

@@ -4,11 +4,14 @@ import static io.ringtail.server.command.CommandFlag.AWAITS;
 import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 
 import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.ValuePart;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.CursorRequest;
 import io.ringtail.server.search.query.SearchRequest;
@@ -37,6 +40,7 @@ public final class SearchCommands {
         table.addGroup("search", _ -> {
             commands.addDefinitions();
             commands.addQueries();
+            commands.addKeyDeletion();
         });
     }
 
@@ -85,6 +89,30 @@ public final class SearchCommands {
                         "Reads further rows of an aggregation, or ends it.",
                         "READ|DEL index cursor [COUNT count]");
         table.add("ft._list", 1, this::list).flags(NOSCRIPT).docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
+    }
+
+    private void addKeyDeletion() {
+        table.addWrite("ft.del", -3, this::deleteKey)
+                .flags(NOSCRIPT)
+                .keys(2, 2, 1)
+                .docs("1.0.0", "O(1)", "Deletes a key, as DEL does.", "index key [DD]");
+    }
+
+    /** Clients still send this older command. DD once told it to delete the key too, which it now always does. */
+    private void deleteKey(Call call) {
+        if (call.count() > 4 || (call.count() == 4 && !call.is(3, "DD"))) {
+            throw CommandException.SYNTAX;
+        }
+        if (context.get().indexes().find(call.database(), SearchContext.name(call, 1)) == null) {
+            throw new CommandException("Unknown index name");
+        }
+        Key key = call.key(2);
+        boolean exists = call.data().read(key, call.record(), ValuePart.NONE);
+        if (exists) {
+            call.data().deleteFound(key, call.record());
+            call.changed(KeyEvent.DEL, 2);
+        }
+        call.reply().integer(exists ? 1 : 0);
     }
 
     private Command add(String name, int arity, Starter starter) {
