@@ -49,6 +49,9 @@ final class MigrationTools {
         @Option(names = "--once", description = "end after the snapshot and the writes that came meanwhile")
         boolean once;
 
+        @Option(names = "--only-indexes", description = "copy only the search indexes of a running Redis or Ringtail")
+        boolean copiesOnlyIndexes;
+
         @Option(names = "--allow-flush", description = "let FLUSHALL of the source delete keys that were here before")
         boolean mayFlush;
 
@@ -83,12 +86,17 @@ final class MigrationTools {
         @Override
         int run() throws IOException {
             Endpoint running = source.matches("(?is)(redis|valkey)s?://.*") ? sourceEndpoint() : null;
+            if (copiesOnlyIndexes && running == null) {
+                throw new IOException("--only-indexes needs a running server as its source");
+            }
             Path file = running == null ? sourceFile() : Path.of("");
             Progress progress = new Progress(System.out);
             try (RemoteServer server = RemoteServer.connect(destination.endpoint());
                     Importer importer = new Importer(server, mayFlush, progress)) {
                 if (running == null) {
                     FileImport.run(file, importer, catchStop());
+                } else if (copiesOnlyIndexes) {
+                    importer.copyIndexes(running);
                 } else {
                     UserImport copied = new UserImport(running, users, importer);
                     copied.begin();

@@ -105,6 +105,9 @@ public final class Export {
                 writeKeys(Replies.list(Replies.element(page, 1)));
                 progress.maybeTell(() -> "database " + database);
             } while (!cursor.equals("0"));
+            for (byte[] index : IndexImport.names(server, progress)) {
+                progress.leaveOut(IndexImport.label(database, index), "a file has only its keys");
+            }
         }
         out.write(RdbFile.END_OF_FILE);
         out.flush();

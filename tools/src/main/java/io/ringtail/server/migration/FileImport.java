@@ -58,6 +58,10 @@ public final class FileImport {
         }
         importer.progress.leaveOutUsers("users and passwords, which no data file holds. Import from the running"
                 + " server, or give its aclfile or its lines 'user' and 'requirepass' to the nodes");
+        if (importer.hasMetIndexes) {
+            importer.progress.leaveOutAnyIndexes("their definitions cannot be read from a snapshot. Run FT.CREATE, or"
+                    + " import from the running server with --only-indexes");
+        }
         if (importer.isInTransaction()) {
             importer.progress.say("the last transaction has no end, and is dropped as Redis drops it");
         }

@@ -9,6 +9,7 @@ import io.ringtail.server.command.dump.RdbFile;
 import io.ringtail.server.command.dump.RdbInput;
 import io.ringtail.server.command.dump.Rebuilding;
 import io.ringtail.server.command.migrate.Words;
+import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,22 +34,35 @@ public final class Importer implements Closeable {
     private static final Pattern NO_DATA = Pattern.compile("RT\\..*|ACL|AUTH|CLIENT|CLUSTER|CONFIG|DEBUG|HELLO|MIGRATE"
             + "|MONITOR|QUIT|RESET|SHUTDOWN|[PS]?(UN)?SUBSCRIBE");
 
+    /** The name under which Redis' search module keeps the definitions of indexes in a snapshot. */
+    private static final String INDEXES_OF_REDIS = "ft_index0";
+
     final Progress progress;
     final Destination destination;
     final HeldExpiries expiries;
 
+    private final IndexImport indexes;
     private final Replay replay;
     private @Nullable List<List<byte[]>> transaction;
 
     /** A Redis that is a replica itself sends no SELECT before its first command. */
     private long databaseOfCommands;
 
+    /** Whether a snapshot had data of Redis' search module. */
+    boolean hasMetIndexes;
+
     /** @param mayFlush whether the source may delete or move keys that the server has now */
     public Importer(RemoteServer server, boolean mayFlush, Progress progress) throws IOException {
         this.progress = progress;
         destination = new Destination(server, progress);
         expiries = new HeldExpiries(destination);
-        replay = new Replay(destination, expiries, progress, mayFlush);
+        indexes = new IndexImport(destination, progress);
+        replay = new Replay(destination, expiries, indexes, progress, mayFlush);
+    }
+
+    /** Creates the search indexes and aliases that a running server has now. */
+    public void copyIndexes(Endpoint source) throws IOException {
+        indexes.copyAll(source);
     }
 
     /** Called between keys. It ends the import by throwing. */
@@ -78,6 +92,11 @@ public final class Importer implements Closeable {
             @Override
             public boolean takes(byte[] key, ModuleId id) throws IOException {
                 return replay.takes(key, id);
+            }
+
+            @Override
+            public void moduleData(ModuleId id) {
+                hasMetIndexes |= id.name().equals(INDEXES_OF_REDIS);
             }
 
             @Override

@@ -44,6 +44,8 @@ public final class LiveImport {
             link.start();
             RdbInput in = new RdbInput(spool, "the data from " + source);
             copySnapshot(spool, link, in);
+            // Indexes come behind the keys, so that the snapshot does not wait for the indexer.
+            importer.copyIndexes(source);
             follow(spool, link, in, follows);
         } finally {
             disconnect();

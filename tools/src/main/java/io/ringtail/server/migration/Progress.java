@@ -20,6 +20,8 @@ public final class Progress {
     private long leftOut;
     private boolean hasSimplifiedStream;
     private boolean hasTrimmedAcknowledged;
+    private boolean mayLackIndexes;
+    private boolean mayLackAliases;
     private final Set<String> usersLeftOut = new HashSet<>();
     private final Set<KeyName> namedKeys = new LinkedHashSet<>();
 
@@ -74,6 +76,23 @@ public final class Progress {
         }
     }
 
+    /** For indexes that may not exist. It does not change what {@link #finish} returns. */
+    void leaveOutAnyIndexes(String reason) {
+        if (!mayLackIndexes) {
+            mayLackIndexes = true;
+            say("left out: search indexes, if there are any: " + reason);
+        }
+    }
+
+    /** The same for aliases. */
+    void leaveOutAnyAliases() {
+        if (!mayLackAliases) {
+            mayLackAliases = true;
+            say("left out: aliases of indexes, if there are any: the source does not answer FT.ALIASLIST."
+                    + " Add them with FT.ALIASADD");
+        }
+    }
+
     /** The stream has all its entries, so this does not change what {@link #finish} returns. */
     void simplifyStream(byte[] key, long database) {
         if (!hasSimplifiedStream) {
@@ -118,7 +137,8 @@ public final class Progress {
         say("done: " + counts(keys + commands, System.nanoTime() - startNanos)
                 + (expired == 0 ? "" : "; " + expired + " had expired")
                 + "; " + (leftOut == 0 ? none : Long.toString(leftOut)) + " left out"
-                + (usersLeftOut.isEmpty() ? "" : ", besides users"));
+                + (usersLeftOut.isEmpty() ? "" : ", besides users")
+                + (mayLackIndexes ? "; indexes may be missing" : mayLackAliases ? "; aliases may be missing" : ""));
         return leftOut == 0;
     }
 }

@@ -25,14 +25,16 @@ import org.jspecify.annotations.Nullable;
 final class Replay {
     private final Destination destination;
     private final HeldExpiries expiries;
+    private final IndexImport indexes;
     private final Progress progress;
     private final boolean mayFlush;
 
     long database;
 
-    Replay(Destination destination, HeldExpiries expiries, Progress progress, boolean mayFlush) {
+    Replay(Destination destination, HeldExpiries expiries, IndexImport indexes, Progress progress, boolean mayFlush) {
         this.destination = destination;
         this.expiries = expiries;
+        this.indexes = indexes;
         this.progress = progress;
         this.mayFlush = mayFlush;
     }
@@ -60,6 +62,7 @@ final class Replay {
                 requireLeaveToFlush(name);
                 destination.sendAlone(database, words);
             }
+            case String _ when !IndexImport.changeOf(name).isEmpty() -> changeIndex(IndexImport.changeOf(name), words);
             default -> {
                 note(name, words);
                 send(words);
@@ -91,6 +94,13 @@ final class Replay {
             throw new IOException("the source has run " + name + ", which would also hit the keys that were"
                     + " there before the import; --allow-flush permits that");
         }
+    }
+
+    private void changeIndex(String change, List<byte[]> words) throws IOException {
+        if (IndexImport.deletesKeys(change, words)) {
+            requireLeaveToFlush(change);
+        }
+        indexes.replay(database, change, words);
     }
 
     private void addOrTrim(List<byte[]> words) throws IOException {

@@ -42,6 +42,9 @@ public final class RdbFile {
             return false;
         }
 
+        /** Tells of data that a module keeps beside the keys. They are skipped. */
+        default void moduleData(ModuleId id) {}
+
         default void library(byte[] code) throws IOException {}
 
         default void property(String name, byte[] value) throws IOException {}
@@ -74,7 +77,7 @@ public final class RdbFile {
                 case DATABASE_SIZES -> in.skipLengths(2);
                 case SLOT_SIZES -> in.skipLengths(3);
                 case MODULE_DATA -> {
-                    in.skipLengths(1);
+                    visitor.moduleData(ModuleId.of(in.length()));
                     ValueExtent.skipModuleItems(in, false);
                 }
                 default -> {
