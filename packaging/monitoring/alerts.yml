@@ -44,6 +44,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses writes"
           description: "Its disk is full or has failed. Its log says which."
+      - alert: RingtailIndexerStopped
+        expr: ringtail_search_indexer_stopped == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot keep its search indexes up to date"
+          description: "ringtail status says why. Its disk may be full."
       - alert: RingtailWritesFail
         expr: rate(ringtail_failed_writes_total[2m]) > 0
         for: 3m

@@ -134,7 +134,7 @@ public final class NodeSearch {
         return new Indexing.Figures(
                 indexes.all().stream().map(this::figuresOf).toList(),
                 indexer == null ? 0 : indexer.lagMillis(),
-                indexer == null ? null : indexer.failure(),
+                indexer == null ? "Lucene is not on the class path" : indexer.failure(),
                 searches.requestCount(),
                 searches.failureCount(),
                 searches.cursorCount());

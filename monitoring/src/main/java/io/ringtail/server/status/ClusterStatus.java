@@ -132,7 +132,9 @@ public final class ClusterStatus {
                 PrefixCounts.estimate(
                         reports.values().stream().flatMap(report -> Stream.ofNullable(report.sample())).toList(),
                         prefix -> readable.hasAllWith(prefix.database(), Topic.bytes(prefix.name()))),
-                caches);
+                caches,
+                IndexSummary.ofCluster(
+                        reports.values().stream().flatMap(report -> Stream.ofNullable(report.search())).toList()));
     }
 
     /** One part of each report. Older nodes whose reports lack the part are left out. */

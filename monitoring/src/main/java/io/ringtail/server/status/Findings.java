@@ -16,6 +16,7 @@ final class Findings {
     private static final double DISK_FREE_CRITICAL = 0.05;
     private static final int BUSY_PERCENT = 80;
     private static final int SYNC_LAG_MILLIS = 2_000;
+    private static final int INDEXER_LAG_MILLIS = 1_000;
     private static final int CLOCK_MILLIS = 1_000;
     private static final int REPAIR_AGE_SECONDS = 3_600;
     private static final int HINTS_MANY = 1_000;
@@ -91,7 +92,20 @@ final class Findings {
             add(false, "Slow disk", node, "syncs " + Shown.seconds(report.syncLagMillis() / 1000) + " late",
                     "Look for other programs that use the disk.");
         }
+        if (report != null && report.search() instanceof NodeReport.Search search) {
+            ofIndexer(node, search);
+        }
         ofFigures(node);
+    }
+
+    private void ofIndexer(Status.Node node, NodeReport.Search search) {
+        if (search.failure() instanceof String failure) {
+            add(true, "The indexer has stopped", node, failure,
+                    "Look at the node's disk and log. It answers no search until the cause is gone.");
+        } else if (search.lagMillis() > INDEXER_LAG_MILLIS) {
+            add(false, "The indexer is behind", node, Shown.seconds(search.lagMillis() / 1000),
+                    "Searches and writes to indexed keys wait for it. Write more slowly, or give the node more CPU.");
+        }
     }
 
     private void ofFigures(Status.Node node) {

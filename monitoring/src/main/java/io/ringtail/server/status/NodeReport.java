@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param sentPart of what the node has to hand over, from 0 to 1, after {@code sendingMillis}
  * @param gaps what its clients cannot use; null from an older node
  * @param run null from an older node, as are {@code slowKinds} and {@code sample}
+ * @param search null if there is no index
  */
 record NodeReport(
         long epoch,
@@ -30,7 +31,8 @@ record NodeReport(
         @Nullable List<Availability.Gap> gaps,
         @Nullable Run run,
         @Nullable List<Status.SlowKind> slowKinds,
-        @Nullable Sample sample) {
+        @Nullable Sample sample,
+        @Nullable Search search) {
     /** The program that the node runs, and what the node remembers since its start. Lists are oldest first. */
     record Run(String version, List<Status.Second> minutes, List<Event> events) {}
 
@@ -41,6 +43,9 @@ record NodeReport(
      * @param prefixes their names are not escaped, and have one character for each byte
      */
     record Sample(int slots, List<Status.Prefix> prefixes, long otherKeys, long otherBytes) {}
+
+    /** @param failure why the node's indexer has stopped; null while it works */
+    record Search(Status.Indexes indexes, long lagMillis, @Nullable String failure) {}
 
     /** See {@link Status.Event}. */
     record Event(long millisAgo, String kind, String member, String text) {}

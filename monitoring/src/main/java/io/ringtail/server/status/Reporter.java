@@ -86,7 +86,8 @@ public final class Reporter implements AutoCloseable {
                 cluster.availability().gaps(),
                 new NodeReport.Run(Release.VERSION, pulse.history.minutes(), lookout.events()),
                 SlowKinds.of(services.slowLog(), services.table()),
-                bigKeys.sample());
+                bigKeys.sample(),
+                IndexSummary.ofNode(services.indexing().figures()));
     }
 
     /** Where clients find a member; its id if it is none. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param owners for each partition, an index into {@code nodes}
  * @param change null while nothing is to move
  * @param slowKinds null from an older server, as is {@code prefixes}
+ * @param indexes null if there is no search index
  */
 public record Status(
         String cluster,
@@ -32,7 +33,8 @@ public record Status(
         List<SlowCommand> slowCommands,
         @Nullable List<SlowKind> slowKinds,
         @Nullable Prefixes prefixes,
-        List<Cache> caches) {
+        List<Cache> caches,
+        @Nullable Indexes indexes) {
     /** Entries of each list of keys or commands. */
     static final int LISTED = 10;
 
@@ -160,6 +162,22 @@ public record Status(
     public record Prefix(int database, String name, long keys, long bytes) {}
 
     public record Cache(String prefix, String policy, long bytes, long bytesMax) {}
+
+    /**
+     * The search indexes.
+     *
+     * @param bytes of all indexes, on disk
+     * @param listed first those that are being built, then the largest
+     */
+    public record Indexes(int count, long bytes, List<Index> listed) {}
+
+    /**
+     * @param documents at the node that has most
+     * @param failures how often a value of the wrong type has kept a key out, at the node that has counted most
+     * @param bytes on the disks of all nodes
+     * @param builtPercent at the node that is furthest behind
+     */
+    public record Index(int database, String name, long documents, long failures, long bytes, int builtPercent) {}
 
     public static Status parse(String json) {
         return JSON.fromJson(json, Status.class);

@@ -102,6 +102,22 @@ public final class StatusScreen {
                 cut(slow.command()), Shown.micros(slow.micros()), Shown.seconds(slow.secondsAgo()), slow.node())));
         table("CACHE|>SIZE|>LIMIT|POLICY", status.caches().stream().map(cache ->
                 List.of(cache.prefix(), Shown.bytes(cache.bytes()), Shown.bytes(cache.bytesMax()), cache.policy())));
+        if (status.indexes() instanceof Status.Indexes indexes) {
+            indexes(indexes);
+        }
+    }
+
+    private void indexes(Status.Indexes indexes) {
+        String more = indexes.count() > indexes.listed().size()
+                ? " (of " + Shown.count(indexes.count()) + ", with " + Shown.bytes(indexes.bytes()) + ")"
+                : "";
+        table("INDEX" + more + "|>DB|>BUILT|>DOCS/NODE|>FAILURES|>SIZE", indexes.listed().stream().map(index -> List.of(
+                index.name(),
+                "" + index.database(),
+                index.builtPercent() + " %",
+                Shown.count(index.documents()),
+                Shown.count(index.failures()),
+                Shown.bytes(index.bytes()))));
     }
 
     /** One long name does not widen all rows. */

@@ -33,8 +33,8 @@ final class Routes {
     private static final Request PAUSE = OwnCommands.request("rt.transfers", "pause");
     private static final Request RESUME = OwnCommands.request("rt.transfers", "resume");
     private static final Request KEYS = OwnCommands.request("info", "keyspace");
-    private static final Request INFO =
-            OwnCommands.request("info", "server", "clients", "memory", "persistence", "stats", "cpu", "cluster");
+    private static final Request INFO = OwnCommands.request(
+            "info", "server", "clients", "memory", "persistence", "stats", "cpu", "search", "cluster");
 
     /** The status depends on the user, who may not read all keys. */
     private record Run(Account account, Request command) {}

@@ -190,6 +190,20 @@ function showLists(status) {
     'Size': cache => bytes(cache.bytes),
     'Limit': cache => bytes(cache.bytesMax),
   }));
+  showIndexes(status.indexes ?? {count: 0, bytes: 0, listed: []});
+}
+
+function showIndexes(indexes) {
+  find('#indexes').parentElement.hidden = indexes.count === 0;
+  find('#index-total').textContent = `${count(indexes.count)} in all, with ${bytes(indexes.bytes)}`;
+  put('#indexes', table(indexes.listed, '', {
+    'Index': index => code(index.name),
+    'Database': index => `${index.database}`,
+    'Built': index => `${index.builtPercent} %`,
+    'Documents per node': index => count(index.documents),
+    'Failures': index => count(index.failures),
+    'Size': index => bytes(index.bytes),
+  }));
 }
 
 function showView(name) {

@@ -118,6 +118,7 @@ class MonitoringTest {
     @Test
     void everyMetricThatIsListedOrUsedIsThere() throws IOException {
         client.ask("NOSUCHCOMMAND");
+        client.ask("FT.CREATE counted PREFIX 1 none: SCHEMA a TAG");
         String used = Files.readString(Path.of("../packaging/monitoring/alerts.yml"))
                 + Files.readString(Path.of("../packaging/monitoring/dashboard.json"))
                 + Files.readString(Path.of("../monitoring/src/main/resources/io/ringtail/server/web/metrics.txt"))
@@ -128,6 +129,16 @@ class MonitoringTest {
                     .forEach(name -> assertThat(page).containsPattern("\n" + name.group() + "[ {]"));
             assertThat(page).contains("\nringtail_members 2\n", "{keyspace=\"a\\\"b\"} 1073741824\n");
         });
+    }
+
+    @Test
+    void onlyTheStatusNamesAnIndexAndCountsItsDocuments() throws IOException {
+        RespSocket user = clients.open(cluster.port(1), "SELECT 3", "HSET doc:1 n 1", "HSET doc:2 n 2", "HSET doc:3 n x",
+                "FT.CREATE <b>\u001b\n PREFIX 1 doc: SCHEMA n NUMERIC");
+        Awaitility.await().pollInSameThread().atMost(Patience.LIMIT).untilAsserted(() ->
+                assertThat(screen()).containsPattern("<b>\\\\x1b\\\\x0a +3 +100 % +2 +1 +\\d"));
+        assertThat(user.ask("INFO search")).contains("search_indexer_stopped:0").doesNotContain("<b>", "doc");
+        assertThat(http(Settings.METRICS_PORT, "GET /metrics")).doesNotContain("<b>");
     }
 
     @Test

@@ -148,6 +148,23 @@ class AlertsTest {
     }
 
     @Test
+    void anIndexerCannotMakeItsDirectory(@TempDir Path directory) throws IOException {
+        LocalCluster cluster = start(directory, 1);
+        RespSocket client = clients.open(cluster.port(0));
+        assertThat(client.ask("INFO search")).containsOnlyOnce("search_").contains("search_number_of_indexes:0");
+
+        Path obstacle = Files.createFile(directory.resolve("node0/search"));
+        client.ask("FT.CREATE index SCHEMA a TAG");
+        rules.fires("RingtailIndexerStopped");
+        assertThat(ToolRun.of("status", "-p", cluster.port(0)).output())
+                .contains("CRITICAL  The indexer has stopped", obstacle.toString())
+                .containsPattern("index +0 +0 %");
+
+        Files.delete(obstacle);
+        rules.quiet("RingtailIndexerStopped");
+    }
+
+    @Test
     void aNodeWithAWrongClockAndASmallDiskJoins(@TempDir Path directory) throws Exception {
         assumeTrue(Files.exists(FAKETIME), "libfaketime is not installed");
         try (SmallDisk disk = new SmallDisk(directory.resolve("small"), "size=200m")) {

@@ -16,8 +16,12 @@ public final class Indexing {
      * @param failures keys that a value of the wrong type has kept out
      * @param indexedShare of this node's partitions, from 0 to 1. It is below 1 while the index is built
      */
-    public record Index(
-            int database, String name, long documents, long failures, long diskBytes, double indexedShare) {}
+    public record Index(int database, String name, long documents, long failures, long diskBytes, double indexedShare) {
+        /** Rounded down, so that only a whole index has 100. */
+        public int builtPercent() {
+            return (int) (100 * indexedShare);
+        }
+    }
 
     /**
      * @param lagMillis how far the indexer is behind the writes
@@ -32,6 +36,10 @@ public final class Indexing {
             long failedQueries,
             int cursors) {
         public static final Figures NONE = new Figures(List.of(), 0, null, 0, 0, 0);
+
+        public long diskBytes() {
+            return indexes.stream().mapToLong(Index::diskBytes).sum();
+        }
     }
 
     private volatile WatchedPrefixes held = WatchedPrefixes.NONE;

@@ -20,6 +20,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.cluster.Shares;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataStatistics;
+import io.ringtail.server.command.service.Indexing;
 import io.ringtail.server.command.service.LastBackup;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Release;
@@ -74,6 +75,7 @@ final class InfoCommand {
         sections.put("Replication", this::replication);
         sections.put("CPU", this::cpu);
         sections.put("Modules", (lines, _) -> ModuleList.descriptions().forEach(text -> lines.add("module", text)));
+        sections.put("Search", this::search);
         sections.put("Commandstats", this::commandStats);
         sections.put("Errorstats", this::errorStats);
         sections.put("Latencystats", this::latencyStats);
@@ -455,6 +457,24 @@ final class InfoCommand {
 
     private static String percent(long permille) {
         return String.format(Locale.ROOT, "%.1f", permille / 10.0);
+    }
+
+    /** It has no names and no counts of documents, because its caller may lack the right to read an index. */
+    private void search(Lines lines, Call call) {
+        Indexing.Figures figures = services.indexing().figures();
+        List<Indexing.Index> indexes = figures.indexes();
+        lines.add("search_number_of_indexes", indexes.size());
+        if (indexes.isEmpty()) {
+            return;
+        }
+        lines.add("search_indexes_building", indexes.stream().filter(index -> index.indexedShare() < 1).count())
+                .add("search_built_percent", indexes.stream().mapToInt(Indexing.Index::builtPercent).min().orElseThrow())
+                .add("search_disk_bytes", figures.diskBytes())
+                .add("search_indexer_stopped", figures.failure() == null ? 0 : 1)
+                .add("search_indexer_lag_millis", figures.lagMillis())
+                .add("search_queries", figures.queries())
+                .add("search_queries_failed", figures.failedQueries())
+                .add("search_cursors", figures.cursors());
     }
 
     private void commandStats(Lines lines, Call call) {
