@@ -49,6 +49,7 @@ public final class Main {
      * called before the first logger is made.
      */
     public static void logAsServersDo() {
+        JdkLogging.install();
         if (System.getProperty("logback.configurationFile") == null && System.getProperty("slf4j.provider") == null) {
             System.setProperty("slf4j.provider", ServerLogging.class.getName());
             // SLF4J would say on the console that it does as it is told.

@@ -2,7 +2,10 @@ package io.ringtail.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.protocol.client.BlockingClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,18 @@ final class StartMessagesTest {
             assertThat(server.output())
                     .anyMatch(line -> line.contains("announced  127.0.0.2"))
                     .anyMatch(line -> line.contains(unknown + ": no file of this store"));
+        }
+    }
+
+    @Test
+    void luceneAddsNothingToTheOutput(@TempDir Path directory) throws IOException {
+        try (ServerProcess server = ServerProcess.start(directory, "--memory-limit", "64mb", "--warm-up-max", "0");
+                BlockingClient client = new BlockingClient(new Socket(InetAddress.getLoopbackAddress(), server.port()), Patience.MILLIS)) {
+            client.text("FT.CREATE index SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2".split(" "));
+            client.call("HSET", "doc", "v", "1234");
+            assertThat(client.call("FT.SEARCH", "index", "*", "NOCONTENT").toString()).contains("doc");
+            assertThat(server.terminate()).isZero();
+            assertThat(server.output()).noneMatch(line -> line.matches("(?i).*(lucene|incubator).*"));
         }
     }
 }
