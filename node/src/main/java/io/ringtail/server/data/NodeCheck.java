@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,9 @@ public final class NodeCheck {
     /** What the store's check reads, and what holds no data. */
     private static final Pattern OF_THE_STORE =
             Pattern.compile("manifest-[0-9]+|tables|log|archive|spill|hints|reserve|native|LOCK");
+
+    /** The search indexes, and what they follow. A node notices their damage, and builds them again. */
+    private static final Pattern DERIVED = Pattern.compile("changes|search|search-indexed|search-followed");
 
     private final FileSystem files = new LocalFileSystem();
     private final Path directory;
@@ -102,14 +107,20 @@ public final class NodeCheck {
 
     private void nameOthers() throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
-            List<String> others = all.map(path -> path.getFileName().toString())
+            Map<Boolean, List<String>> byIsDerived = all.map(
+                            path -> path.getFileName().toString())
                     .filter(name -> !readNames.contains(name)
                             && !OF_THE_STORE.matcher(name).matches())
                     .sorted()
-                    .toList();
-            if (!others.isEmpty()) {
-                report.say("not read, because they hold no data of the node: " + String.join(", ", others));
-            }
+                    .collect(Collectors.partitioningBy(DERIVED.asMatchPredicate()));
+            nameUnread(byIsDerived.getOrDefault(true, List.of()), "the node can build them again");
+            nameUnread(byIsDerived.getOrDefault(false, List.of()), "they hold no data of the node");
+        }
+    }
+
+    private void nameUnread(List<String> names, String reason) throws IOException {
+        if (!names.isEmpty()) {
+            report.say("not read, because " + reason + ": " + String.join(", ", names));
         }
     }
 }

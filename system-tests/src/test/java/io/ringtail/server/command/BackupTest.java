@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +70,8 @@ class BackupTest {
             Tools.writeAtRandom(client, 1, 200);
             client.ask("SAVE");
             assertThat(backUp(old, "--copy")).isZero();
+            clients.open(old.port(2), "FT.CREATE index PREFIX 1 doc: SCHEMA a TAG", "HSET doc:1 a x", "HSET doc:2 a x");
+            assertThat(backUp(old)).isZero();
             Tools.writeAtRandom(clients.open(old.port(1), "DEL deleted", "SELECT 1"), 2, 200);
             content = Tools.content(old.port(0));
             moment = moment(old);
@@ -91,6 +94,7 @@ class BackupTest {
             LocalCluster last = starts.stream().map(CompletableFuture::join).toList().getLast();
             Clients.await(clients.open(last.port(0), "SELECT 2"), "DBSIZE", ":0");
             assertThat(Tools.content(last.port(0))).isEqualTo(content);
+            Clients.await(clients.open(last.port(0)), "FT.SEARCH index @a:{x} LIMIT 0 0", "[:2]");
             assertThat(last.node(0).ring().topology().keyspaces().getFirst().replicationFactor()).isEqualTo(2);
         } finally {
             for (CompletableFuture<LocalCluster> start : starts) {
@@ -155,6 +159,36 @@ class BackupTest {
         }
         assertThat(restore("damaged")).isOne();
         assertThat(directory.resolve("damaged")).isEmptyDirectory();
+    }
+
+    @Test
+    void indexesAreBuiltAgainFromTheirDefinitions() throws IOException {
+        try (LocalCluster old = LocalCluster.start(directory, 1, "partitions", "16")) {
+            RespSocket client = clients.open(old.port(0), "FLUSHALL", "FT.CREATE early SCHEMA a TAG", "HSET doc a x");
+            clients.open(old.port(0), "FT.ALIASADD alias early", "FT.SEARCH early *", "SAVE");
+            Function<String, FaultyRelay.Fault> creating = request -> {
+                try {
+                    client.ask("FT.CREATE during" + request.hashCode() + " SCHEMA a TAG");
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                return FaultyRelay.Fault.NONE;
+            };
+            try (FaultyRelay relay = new FaultyRelay(old.port(0), creating)) {
+                assertThat(backUp(old, "--nodes", "127.0.0.1:" + relay.port())).isZero();
+            }
+            assertThat(client.ask("FT._LIST")).contains("during");
+        }
+        assertThat(ToolRun.of("check", "--data-dir", directory.resolve("node0")).output())
+                .contains("the node can build them again: changes, search")
+                .doesNotContain("hold no data");
+        assertThat(files("")).isNotEmpty().allMatch(file -> file.toString().matches(".*\\.(sst|rtl)"));
+
+        assertThat(restore("new/node0")).isZero();
+        assertThat(directory.resolve("new/node0")).isDirectoryNotContaining("glob:**/{search*,changes}");
+        try (LocalCluster restored = LocalCluster.start(directory.resolve("new"), 1)) {
+            Clients.await(clients.open(restored.port(0)), "FT.SEARCH alias @a:{x} NOCONTENT", "[:1 \"doc\"]");
+        }
     }
 
     private List<Path> files(String suffix) throws IOException {
