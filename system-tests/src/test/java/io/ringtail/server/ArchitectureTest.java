@@ -117,6 +117,7 @@ class ArchitectureTest {
             Map.entry("engine.record", List.of()),
             Map.entry("engine.io", List.of()),
             Map.entry("engine.lock", List.of("engine.record")),
+            Map.entry("engine.changes", List.of("engine.io", "engine.lock", "engine.record")),
             Map.entry("engine.tree", List.of("engine.io")),
             Map.entry("engine.resident", List.of("engine.io", "engine.lock", "engine.record", "engine.tree")),
             Map.entry("engine.commitlog", List.of("engine.io", "engine.lock", "engine.record", "engine.tree")),
@@ -126,11 +127,12 @@ class ArchitectureTest {
             Map.entry("engine.compaction", List.of("engine.io", "engine.record", "engine.sstable")),
             Map.entry(
                     "engine.tool",
-                    List.of("engine.io", "engine.record", "engine.commitlog", "engine.sstable", "engine.manifest")),
+                    List.of("engine.io", "engine.record", "engine.commitlog", "engine.sstable", "engine.manifest",
+                            "engine.changes")),
             Map.entry("cluster.flaw", List.of()),
             Map.entry("cluster.memory", List.of()),
             Map.entry("cluster.message", List.of("engine.record")),
-            Map.entry("cluster.topology", List.of("cluster.message")),
+            Map.entry("cluster.topology", List.of("cluster.message", "engine.changes")),
             Map.entry("cluster.transport", List.of("cluster.message", "cluster.topology")),
             Map.entry("cluster.ring", List.of("cluster.topology")),
             Map.entry(
@@ -230,7 +232,7 @@ class ArchitectureTest {
             Map.entry(
                     "cluster.antientropy",
                     List.of("engine", "engine.record", "engine.sstable", "cluster.flaw", "cluster.message", "cluster.replica",
-                            "cluster.ring", "cluster.settle", "cluster.topology", "cluster.transport")),
+                            "cluster.ring", "cluster.settle", "cluster.topology", "cluster.transport", "engine.changes")),
             Map.entry(
                     "cluster.transfer",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.gossip", "cluster.hint", "cluster.membership", "cluster.message",
@@ -351,6 +353,42 @@ class ArchitectureTest {
                             "server.config", "server.job", "server.job.dispatch", "server.job.pipeline",
                             "server.job.run", "server.job.wiring", "server.loop", "server.messaging", "server.metrics",
                             "server.script", "server.security", "server.session", "server.waiting")),
+            Map.entry(
+                    "server.search",
+                    List.of("cluster.memory", "cluster.gossip", "cluster.node", "cluster.ring", "cluster.topology",
+                            "cluster.transport", "search.index", "search.schema", "server.command.service",
+                            "server.config", "server.job.wiring", "server.search.catalog", "server.search.command",
+                            "server.search.indexer", "server.search.query", "server.search.replica")),
+            Map.entry(
+                    "server.search.catalog",
+                    List.of("cluster.node", "cluster.ring", "cluster.topology", "engine", "engine.changes",
+                            "engine.record", "search.schema")),
+            Map.entry(
+                    "server.search.indexer",
+                    List.of("cluster.clock", "cluster.collection", "cluster.execution", "cluster.fetch",
+                            "cluster.flaw", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.topology",
+                            "cluster.transport", "cluster.view", "engine", "engine.changes", "engine.io",
+                            "engine.record", "engine.sstable", "protocol", "search.content", "search.index",
+                            "search.schema", "server.command", "server.command.json", "server.command.service",
+                            "server.search.catalog")),
+            Map.entry(
+                    "server.search.replica",
+                    List.of("cluster.antientropy", "cluster.flaw", "cluster.message", "cluster.node",
+                            "cluster.replica", "cluster.ring", "cluster.topology", "cluster.transport", "engine",
+                            "engine.changes", "engine.io", "server.search.catalog")),
+            Map.entry(
+                    "server.search.query",
+                    List.of("cluster.memory", "cluster.message", "cluster.node", "cluster.ring", "cluster.topology",
+                            "cluster.transport", "engine.changes", "protocol", "search.content", "search.error",
+                            "search.index", "search.inquiry", "search.schema", "server.command",
+                            "server.command.json", "server.search.catalog", "server.search.indexer",
+                            "server.search.replica")),
+            Map.entry(
+                    "server.search.command",
+                    List.of("cluster.membership", "cluster.node", "cluster.topology", "protocol", "protocol.client",
+                            "search.error", "search.schema", "server.command", "server.command.json",
+                            "server.command.service", "server.job.wiring", "server.search.catalog",
+                            "server.search.query", "server.security", "server.session")),
             Map.entry("cluster.route", List.of("engine.record")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
@@ -402,9 +440,12 @@ class ArchitectureTest {
 
     @Test
     void onlyTheirListKnowsTheTypesOfModules() {
+        // Search reads JSON through this one class.
+        DescribedPredicate<JavaClass> isNoDocumentReader =
+                describe("are no DocumentReader", type -> !fileOf(type).endsWith(".DocumentReader"));
         packagesOfModuleTypes().forEach(name -> noClasses()
                 .that().resideOutsideOfPackage(name + "..").and().doNotHaveSimpleName("ModuleTypes")
-                .should().dependOnClassesThat().resideInAPackage(name + "..")
+                .should().dependOnClassesThat(resideInAPackage(name + "..").and(isNoDocumentReader))
                 .check(CODE));
     }
 
@@ -541,19 +582,20 @@ class ArchitectureTest {
     }
 
     @Test
-    void theServerReachesTheEngineThroughDataAndTheToolsForFiles() {
+    void theServerReachesTheEngineThroughDataSearchAndTheToolsForFiles() {
         DescribedPredicate<JavaClass> engineButRecords = describe(
                 "are the engine's, records and trees apart",
                 type -> resideInAPackage(ROOT + ".engine..").test(type)
                         && !resideInAPackage(ROOT + ".engine.record..").test(type)
                         && !resideInAPackage(ROOT + ".engine.tree..").test(type)
-                        && !List.of("KeyListener", "SortedElements", "WantedCheckpoints")
+                        && !List.of("KeyListener", "SortedElements", "WantedCheckpoints", "WatchedPrefixes")
                                 .contains(fileOf(type).replaceFirst(".*\\.", "")));
         noClasses()
                 .that().resideInAPackage(ROOT + ".server..")
                 .and().resideOutsideOfPackages(
-                        ROOT + ".server.data..", ROOT + ".server.backup..", ROOT + ".server.command.backup..")
-                .and().haveNameNotMatching(".*\\.StorageCommands(\\$.*)?")
+                        ROOT + ".server.data..", ROOT + ".server.backup..", ROOT + ".server.command.backup..",
+                        ROOT + ".server.search..")
+                .and().haveNameNotMatching(".*\\.(StorageCommands|SearchResources)(\\$.*)?")
                 .should().dependOnClassesThat(engineButRecords)
                 .check(CODE);
     }

@@ -213,6 +213,19 @@ class EveryCommandInClusterTest {
             JSON.CLEAR {t}j [2]
             JSON.FORGET {t}j [2]
             JSON.DEL {t}j
+            FT.CREATE index PREFIX 1 doc: SCHEMA a TAG
+            FT.ALTER index SCHEMA ADD b TEXT
+            FT.ALIASADD alias index
+            FT.ALIASUPDATE alias index
+            FT.ALIASDEL alias
+            FT._LIST
+            FT.INFO index
+            FT.SEARCH index *
+            FT.AGGREGATE index * WITHCURSOR
+            FT.CURSOR READ index 1
+            FT.TAGVALS index a
+            FT.DROPINDEX index DD
+            FT.DROP index
             SWAPDB 0 1
             SETNX {t}n 1
             SETEX {t}e 100 v

@@ -278,7 +278,7 @@ class ConnectSequenceTest {
             List<?> commands = list(client.ask("COMMAND INFO json.get ft.info get ts.add"));
             assertThat(commands).hasSize(4);
             assertThat(list(commands.get(0)).getFirst()).isEqualTo("json.get");
-            assertThat(commands.get(1)).isNull();
+            assertThat(list(commands.get(1)).getFirst()).isEqualTo("ft.info");
             assertThat(list(commands.get(2)).getFirst()).isEqualTo("get");
             assertThat(commands.get(3)).isNull();
             assertThat(client.ask("CONFIG GET databases")).isEqualTo(List.of("databases", "16"));
