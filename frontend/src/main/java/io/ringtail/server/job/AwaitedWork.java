@@ -16,9 +16,9 @@ final class AwaitedWork {
     private boolean hasWaited;
     private long nanos;
 
-    AwaitedWork(CompletableFuture<byte[]> result, Job.Host host) {
+    AwaitedWork(CompletableFuture<byte[]> result, Runnable resume) {
         this.result = result;
-        var unused = result.whenComplete((_, _) -> host.resumeSoon());
+        var unused = result.whenComplete((_, _) -> resume.run());
     }
 
     byte[] take() {

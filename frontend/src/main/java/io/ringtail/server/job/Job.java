@@ -319,7 +319,7 @@ public final class Job implements CurrentJob {
     @Override
     public byte[] await(Supplier<CompletableFuture<byte[]>> work) {
         if (awaited == null) {
-            awaited = new AwaitedWork(work.get(), host());
+            awaited = new AwaitedWork(work.get(), host()::resumeSoon);
         }
         return awaited.take();
     }
