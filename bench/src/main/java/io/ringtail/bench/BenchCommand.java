@@ -16,6 +16,7 @@ import io.ringtail.bench.mixes.PresetMixes;
 import io.ringtail.bench.mixes.RowsCommand;
 import io.ringtail.bench.mixes.TrainCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
+import io.ringtail.bench.search.SearchBenchCommand;
 import io.ringtail.bench.types.MigrationBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
 import java.io.IOException;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Option;
             TlsBenchCommand.class,
             PresetMixes.Values.class,
             ScriptsCommand.class,
+            SearchBenchCommand.class,
             LoadingCommand.class,
             TrainCommand.class,
             PresetMixes.HashSizes.class,

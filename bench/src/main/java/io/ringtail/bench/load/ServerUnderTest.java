@@ -59,10 +59,11 @@ public final class ServerUnderTest implements Closeable {
     private static final double TICKS_PER_SECOND = 100;
 
     private final String name;
-    private final Process process;
+    private final ProcessBuilder launcher;
     private final int port;
     private final TemporaryDirectory directory;
     private final Path output;
+    private Process process;
 
     /**
      * @param program the words that start it
@@ -78,7 +79,8 @@ public final class ServerUnderTest implements Closeable {
         command.addAll(List.of("--port", Integer.toString(port)));
         command.addAll(List.of(directoryOption, Files.createDirectory(directory()).toString()));
         command.addAll(options);
-        this.process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        this.launcher = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        this.process = launcher.start();
         try {
             awaitReady();
         } catch (IOException e) {
@@ -282,10 +284,21 @@ public final class ServerUnderTest implements Closeable {
         Programs.run(List.of("kill", "-CONT", Long.toString(pid())));
     }
 
+    /** Sends SIGKILL, and waits for the end of the process. Its data stays. */
+    public void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Starts a killed server again on its data and port, and waits until it answers {@code PING}. */
+    public void restart() throws IOException {
+        process = launcher.start();
+        awaitReady();
+    }
+
     /** Kills it, waits for its end, deletes its data. */
     @Override
     public void close() throws IOException {
-        process.destroyForcibly().onExit().join();
+        kill();
         directory.close();
     }
 }
