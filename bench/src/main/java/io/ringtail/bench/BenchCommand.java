@@ -19,6 +19,7 @@ import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.search.SearchBenchCommand;
 import io.ringtail.bench.types.MigrationBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
+import io.ringtail.bench.vectors.VectorBenchCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Option;
             PresetMixes.Values.class,
             ScriptsCommand.class,
             SearchBenchCommand.class,
+            VectorBenchCommand.class,
             LoadingCommand.class,
             TrainCommand.class,
             PresetMixes.HashSizes.class,

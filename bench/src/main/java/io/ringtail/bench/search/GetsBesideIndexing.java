@@ -16,25 +16,31 @@ record GetsBesideIndexing(Testbed testbed, TaggedDocuments documents) {
     private static final int OTHER_KEYS = 10_000;
     private static final int BATCH = 100;
 
+    /** A request that is due takes a free connection, as from the pool of an application. */
+    private static final int POOL_SIZE = 32;
+
+    /** The first request is due so late that the pool is connected. */
+    private static final long CONNECT_NANOS = 250_000_000;
+
     void measure(int getRate) throws IOException {
         try (SystemUnderTest ringtail = testbed.startNodes(1);
-                IndexClient reader = new IndexClient(ringtail.ports()[0]);
                 IndexClient writer = new IndexClient(ringtail.ports()[0])) {
-            reader.write(0, OTHER_KEYS, number -> List.of("SET", "other:" + number, number));
+            int port = ringtail.ports()[0];
+            writer.write(0, OTHER_KEYS, number -> List.of("SET", "other:" + number, number));
             documents.loadAndRest(ringtail, testbed);
             AtomicInteger written = new AtomicInteger();
             RepeatedTask.Step batch = () -> writer.write(written.get(), written.addAndGet(BATCH), documents::update);
             try (RepeatedTask _ = new RepeatedTask(batch)) {
-                get(reader, getRate, testbed.warmupSeconds(1));
+                get(port, getRate, testbed.warmupSeconds(1));
             }
             writer.awaitTotal();
             Testbed.awaitRest(ringtail);
-            report("alone", get(reader, getRate, testbed.measuredSeconds()));
+            report("alone", get(port, getRate, testbed.measuredSeconds()));
 
             int writtenBefore = written.get();
             long startNanos = System.nanoTime();
             try (RepeatedTask _ = new RepeatedTask(batch)) {
-                report("beside indexing", get(reader, getRate, testbed.measuredSeconds()));
+                report("beside indexing", get(port, getRate, testbed.measuredSeconds()));
             }
             // A write counts only when a search would see it.
             writer.awaitTotal();
@@ -44,18 +50,27 @@ record GetsBesideIndexing(Testbed testbed, TaggedDocuments documents) {
         }
     }
 
-    private static Waits get(IndexClient client, int rate, double seconds) throws IOException {
+    private static Waits get(int port, int rate, double seconds) throws IOException {
         Waits waits = new Waits(seconds);
-        long startNanos = System.nanoTime();
-        for (long number = 0; number < rate * seconds; number++) {
-            long dueNanos = number * 1_000_000_000 / rate;
-            RepeatedTask.pause(dueNanos / 1e9 - Testbed.secondsSince(startNanos));
-            Reply reply = client.call(List.of("GET", "other:" + number % OTHER_KEYS));
-            waits.add(dueNanos, System.nanoTime() - startNanos - dueNanos, 1);
-            if (!(reply instanceof Reply.Bulk)) {
-                throw new IOException("GET answers " + reply);
-            }
-        }
+        long startNanos = System.nanoTime() + CONNECT_NANOS;
+        ClosedLoop.Connector connector = () -> {
+            IndexClient client = new IndexClient(port);
+            return new ClosedLoop.Asker(
+                    number -> {
+                        long dueNanos = number * 1_000_000_000L / rate;
+                        RepeatedTask.pause(dueNanos / 1e9 - Testbed.secondsSince(startNanos));
+                        Reply reply = client.call(List.of("GET", "other:" + number % OTHER_KEYS));
+                        long waitNanos = System.nanoTime() - startNanos - dueNanos;
+                        if (!(reply instanceof Reply.Bulk)) {
+                            throw new IOException("GET answers " + reply);
+                        }
+                        synchronized (waits) {
+                            waits.add(dueNanos, waitNanos, 1);
+                        }
+                    },
+                    client);
+        };
+        ClosedLoop.rate(connector, POOL_SIZE, CONNECT_NANOS / 1e9 + seconds);
         return waits;
     }
 
