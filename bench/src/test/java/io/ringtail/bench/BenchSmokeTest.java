@@ -25,6 +25,15 @@ class BenchSmokeTest {
     }
 
     @Test
+    void searchesFindWhatWasJustWritten() {
+        Run run = bench(
+                "search", "--only", "fresh", "--nodes", "1", "--documents", "1000", "--rounds", "1", "--seconds", "0.1",
+                "--warmup-seconds", "0", "--unpinned");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("fresh, Ringtail: p50 .* of [1-9]");
+    }
+
+    @Test
     void aServerIsDriven() {
         Run run = bench(
                 "--rounds", "1", "--seconds", "0.3", "--warmup-seconds", "0", "--keys", "5000", "--clients", "5",

@@ -4,9 +4,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * Seeded vectors that resemble embeddings of texts. They lie in overlapping clusters in a space of few dimensions, which
- * is projected into 384 and gets some noise. Vectors that are random in all dimensions would not do, because they all
- * have nearly the same distance. Immutable.
+ * Seeded vectors that resemble embeddings of texts. They lie in overlapping clusters in a space of few dimensions,
+ * which is projected into 384 and gets some noise. Vectors that are random in all dimensions would not do, because they
+ * all have nearly the same distance. Immutable.
  */
 final class ClusteredVectors {
     private static final long SEED = 384;

@@ -9,8 +9,8 @@ import java.util.zip.GZIPInputStream;
 
 /**
  * Reads Fashion-MNIST: gray images of clothes with 28 by 28 pixels, 60,000 to load and 10,000 to ask with. The data is
- * from <a href="https://github.com/zalandoresearch/fashion-mnist">Zalando Research</a>, copyright 2017 Zalando SE, under
- * the MIT licence. Debian has it as {@code dataset-fashion-mnist}. Stateless.
+ * from <a href="https://github.com/zalandoresearch/fashion-mnist">Zalando Research</a>, copyright 2017 Zalando SE,
+ * under the MIT licence. Debian has it as {@code dataset-fashion-mnist}. Stateless.
  */
 final class FashionMnist {
     static final int IMAGES = 60_000;

@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Loads and searches more vectors than the node's {@code memory-limit} would hold, and watches its memory. The page cache
- * is not limited, so the rate is that of an index whose files are cached. Confined to the main thread.
+ * Loads and searches more vectors than the node's {@code memory-limit} would hold, and watches its memory. The page
+ * cache is not limited, so the rate is that of an index whose files are cached. Confined to the main thread.
  */
 record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
+    private static final int DEFAULT_EF = 10;
+
     void measure(int memoryMegabytes, int checkedCount) throws IOException {
         testbed.say(
                 "million: %,d vectors of %d dimensions, memory-limit %dmb, recall of %,d queries",
@@ -25,6 +27,9 @@ record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
             MemoryPeaks peaks = new MemoryPeaks(testbed, node.servers().getFirst());
             try (RepeatedTask _ = new RepeatedTask(peaks)) {
                 ringtail.load(vectors, shape);
+                testbed.say(
+                        "Ringtail: the default ef of %d has a recall of %.4f",
+                        DEFAULT_EF, truth.recall(ringtail.unfiltered(), DEFAULT_EF));
                 Tuning tuning = truth.tune(ringtail.unfiltered());
                 testbed.say("Ringtail: ef %d has a recall of %.4f", tuning.ef(), tuning.recall());
                 testbed.compareRates(node, truth.askers(ringtail.unfiltered(), tuning.ef()), List.of());
@@ -42,7 +47,7 @@ record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
         private final long startNanos = System.nanoTime();
         private int samples;
         private double anonymousMegabytes;
-        private double residentMegabytes;
+
         private double heapMegabytes;
 
         MemoryPeaks(Testbed testbed, ServerUnderTest node) {
@@ -54,7 +59,7 @@ record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
         public void run() throws IOException {
             Info info = Info.of(node);
             anonymousMegabytes = Math.max(anonymousMegabytes, node.anonymousMegabytes());
-            residentMegabytes = Math.max(residentMegabytes, info.number("used_memory_rss") / 1e6);
+
             heapMegabytes = Math.max(heapMegabytes, info.number("used_memory_heap") / 1e6);
             if (++samples % SAMPLES_PER_REPORT == 0) {
                 report();
@@ -64,12 +69,10 @@ record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
 
         void report() throws IOException {
             testbed.say(
-                    "after %.0f s: %s keys; at most %.0f MB resident without mapped files, %.0f MB used_memory_rss,"
-                            + " %.0f MB of heap in use",
+                    "after %.0f s: %s keys; at most %.0f MB resident without mapped files," + " %.0f MB of heap in use",
                     Testbed.secondsSince(startNanos),
                     node.request("DBSIZE") instanceof Reply.Int keys ? keys.value() : "?",
                     anonymousMegabytes,
-                    residentMegabytes,
                     heapMegabytes);
         }
     }

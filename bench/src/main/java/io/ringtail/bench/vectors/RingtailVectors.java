@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The vectors of a benchmark in a node of Ringtail. Each is a hash, with a number from 0 to 99 to filter by. Confined to
- * the main thread.
+ * The vectors of a benchmark in a node of Ringtail. Each is a hash, with a number from 0 to 99 to filter by. Confined
+ * to the main thread.
  */
 record RingtailVectors(Testbed testbed, SystemUnderTest node) {
     private static final int PERCENTILES = 100;
