@@ -217,6 +217,7 @@ class EveryCommandInClusterTest {
             FT.ALTER index SCHEMA ADD b TEXT
             FT.ALIASADD alias index
             FT.ALIASUPDATE alias index
+            FT.ALIASLIST index
             FT.ALIASDEL alias
             FT._LIST
             FT.INFO index

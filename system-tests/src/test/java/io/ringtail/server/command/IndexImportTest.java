@@ -176,6 +176,7 @@ final class IndexImportTest {
             RespSocket theirs = CLIENTS.open(
                     other.port(0),
                     "FT.CREATE plain STOPWORDS 0 SCHEMA a TAG",
+                    "FT.ALIASADD alias plain",
                     "SELECT 2",
                     "FT.CREATE \377 ON JSON PREFIX 2 a: \376 FILTER @n>1 LANGUAGE german LANGUAGE_FIELD $.l SCORE 0.5"
                         + " NOHL STOPWORDS 2 der das SCHEMA $.t AS t TEXT WEIGHT 2.5 NOSTEM SORTABLE UNF"
@@ -191,7 +192,7 @@ final class IndexImportTest {
             ToolRun run =
                     ToolRun.of("import", "redis://127.0.0.1:" + theirs.port(), "--only-indexes", "-p", ours.port());
             assertThat(run.exitCode()).as(run.output()).isZero();
-            assertThat(definition(ours, "plain")).contains("stopwords_list []");
+            assertThat(definition(ours, "alias")).contains("stopwords_list []");
             ours.ask("SELECT 2");
             assertThat(definition(ours, "\377")).isEqualTo(definition(theirs, "\377"));
         }

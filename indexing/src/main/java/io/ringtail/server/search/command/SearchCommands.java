@@ -84,6 +84,9 @@ public final class SearchCommands {
                         "O(N), N rows answered",
                         "Reads further rows of an aggregation, or ends it.",
                         "READ|DEL index cursor [COUNT count]");
+        table.add("ft.aliaslist", 2, this::listAliases)
+                .flags(NOSCRIPT)
+                .docs("8.10.0", "O(N), N aliases", "Lists the aliases of an index.", "index");
         table.add("ft._list", 1, this::list).flags(NOSCRIPT).docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
     }
 
@@ -135,5 +138,16 @@ public final class SearchCommands {
                 .toList();
         call.reply().setHeader(shown.size());
         shown.forEach(index -> call.reply().bulk(IndexEntry.bytes(index.entry().name())));
+    }
+
+    private void listAliases(Call call) {
+        SearchContext of = context.get();
+        SearchIndex index = of.indexes().find(call.database(), SearchContext.name(call, 1));
+        if (index == null) {
+            throw new CommandException("Unknown index name");
+        }
+        of.checkKeys(call, index.definition(), false);
+        call.reply().setHeader(index.entry().aliases().size());
+        index.entry().aliases().forEach(alias -> call.reply().bulk(IndexEntry.bytes(alias)));
     }
 }
