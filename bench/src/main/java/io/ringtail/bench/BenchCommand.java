@@ -16,8 +16,10 @@ import io.ringtail.bench.mixes.PresetMixes;
 import io.ringtail.bench.mixes.RowsCommand;
 import io.ringtail.bench.mixes.TrainCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
+import io.ringtail.bench.search.SearchBenchCommand;
 import io.ringtail.bench.types.MigrationBenchCommand;
 import io.ringtail.bench.types.TypeSizesCommand;
+import io.ringtail.bench.vectors.VectorBenchCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -48,6 +50,8 @@ import picocli.CommandLine.Option;
             TlsBenchCommand.class,
             PresetMixes.Values.class,
             ScriptsCommand.class,
+            SearchBenchCommand.class,
+            VectorBenchCommand.class,
             LoadingCommand.class,
             TrainCommand.class,
             PresetMixes.HashSizes.class,
