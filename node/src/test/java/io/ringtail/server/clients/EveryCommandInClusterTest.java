@@ -225,6 +225,7 @@ class EveryCommandInClusterTest {
             FT.AGGREGATE index * WITHCURSOR
             FT.CURSOR READ index 1
             FT.TAGVALS index a
+            FT.DEL index doc:1
             FT.DROPINDEX index DD
             FT.DROP index
             SWAPDB 0 1
