@@ -89,6 +89,11 @@ public final class NodeSearch {
         return context;
     }
 
+    /** Null if Lucene is missing. */
+    public @Nullable Indexer indexer() {
+        return indexer;
+    }
+
     private void topologyChanged() {
         look();
         if (!isTicking) {

@@ -3,6 +3,7 @@ package io.ringtail.cluster.topology;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.changes.WatchedPrefixes;
+import io.ringtail.engine.record.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,10 @@ public record IndexEntry(
         List<String> prefixes,
         List<String> words) {
     public IndexEntry {
+        if (database < 0 || database >= Key.MAX_DATABASES || prefixes.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "an index of database " + database + " with " + prefixes.size() + " prefixes");
+        }
         aliases = List.copyOf(aliases);
         prefixes = List.copyOf(prefixes);
         words = List.copyOf(words);

@@ -65,6 +65,9 @@ public final class ChangePull {
     /** The end that the first page has named. A busy list would run away from the pull otherwise. */
     private @Nullable ChangePosition goal;
 
+    /** What the replica has regained since the first page lies behind the goal. */
+    private boolean hadAmnesia;
+
     ChangePull(
             RangeRepair.Surroundings around,
             long memberId,
@@ -162,10 +165,11 @@ public final class ChangePull {
     private void pass(ChangesMessage page) {
         position = page.next();
         goal = goal == null ? page.end() : goal;
+        hadAmnesia |= page.hasAmnesia();
         if (!page.isBroken() && position.isBefore(goal)) {
             askForPage();
         } else {
-            told.accept(new Reached(position, page.isBroken(), page.watchVersion(), page.hasAmnesia()));
+            told.accept(new Reached(position, page.isBroken(), page.watchVersion(), hadAmnesia));
         }
     }
 

@@ -71,15 +71,17 @@ public final class ChangeServer {
     private void serve(ReplyPath from, long id, long epoch, ChangePosition position) {
         Ring ring = here.ringView().ring();
         ReplyStatus refusal = ReplicaReplies.refusalOfEpoch(here.ringView(), from, epoch);
+        // Before the list is looked at: a replica that has just caught up must tell all that it has regained.
+        boolean hasAmnesia = !here.ringView().amnesia().isNone();
         ChangePage.End known = lastEnd;
         if (refusal != null || ring.epoch() != epoch) {
             send(from, refusal(id, Objects.requireNonNullElse(refusal, ReplyStatus.BEHIND), ""));
         } else if (known != null && known.position().equals(position) && list.endsAt(known)) {
-            send(from, answer(id, new ChangePage(false, List.of(), false, position, known), List.of()));
+            send(from, answer(id, new ChangePage(false, List.of(), false, position, known), List.of(), hasAmnesia));
         } else {
             int asker = ring.topology().indexOf(from.memberId());
             boolean isTaken = loop.offloadUrgent(() -> {
-                MessageWriter out = read(id, position, ring, asker);
+                MessageWriter out = read(id, position, ring, asker, hasAmnesia);
                 loop.execute(() -> send(from, out));
             });
             if (!isTaken) {
@@ -89,7 +91,7 @@ public final class ChangeServer {
     }
 
     /** Leaves out the keys of which the member that asks is no replica. */
-    private MessageWriter read(long id, ChangePosition position, Ring ring, int asker) {
+    private MessageWriter read(long id, ChangePosition position, Ring ring, int asker, boolean hasAmnesia) {
         try (StoreSession session = here.reader().session()) {
             ChangePage page = list.read(position, PAGE_BYTES);
             lastEnd = page.end();
@@ -101,17 +103,17 @@ public final class ChangeServer {
                     changes.add(new ChangesMessage.Change(key, RangeReader.digest(session, key, record)));
                 }
             }
-            return answer(id, page, changes);
+            return answer(id, page, changes, hasAmnesia);
         } catch (IOException | UncheckedIOException e) {
             return refusal(id, ReplyStatus.REFUSED, "the replica cannot list its changes: " + e.getMessage());
         }
     }
 
-    private MessageWriter answer(long id, ChangePage page, List<ChangesMessage.Change> changes) {
+    private MessageWriter answer(long id, ChangePage page, List<ChangesMessage.Change> changes, boolean hasAmnesia) {
         MessageWriter out = Calls.beginReply(new MessageWriter(), MessageType.CHANGES_REPLY, id);
         new ChangesMessage(
                         page.end().watchVersion(),
-                        !here.ringView().amnesia().isNone(),
+                        hasAmnesia,
                         page.isBroken(),
                         page.next(),
                         page.end().position(),

@@ -1,5 +1,6 @@
 package io.ringtail.server.search.indexer;
 
+import io.ringtail.cluster.clock.AgreedClock;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.engine.changes.ChangePosition;
@@ -22,10 +23,19 @@ final class IndexCommits {
     /** A restart does the work since the last commit again, with code that is not compiled yet. */
     private static final long WORK_NANOS_MAX = 1_500_000_000L;
 
+    /** A smaller step of the clock hides a key only for its last moments. */
+    private static final long CLOCK_STEP_MILLIS_MAX = 2 * AgreedClock.TOLERANCE_MILLIS;
+
+    private static final int FILE_BYTES = 3 * Long.BYTES;
+
     private final ClusterNode node;
     private final SmallFile file;
     private final long intervalNanos;
     private ChangePosition stored = ChangePosition.NONE;
+
+    /** The indexes may lack the keys that expire up to this time. It is stored with the position. */
+    private long expiredThroughMillis;
+
     private long workNanos;
     private long lastNanos;
     private boolean isUrgent;
@@ -39,15 +49,28 @@ final class IndexCommits {
 
     /** A file that is missing or damaged gives a broken position, so all keys are scanned. */
     ChangePosition load() throws IOException {
+        stored = ChangePosition.NONE;
         try {
             ByteBuffer bytes = ByteBuffer.wrap(file.read());
-            stored = bytes.remaining() == 2 * Long.BYTES
-                    ? new ChangePosition(bytes.getLong(), bytes.getLong())
-                    : ChangePosition.NONE;
+            if (bytes.remaining() == FILE_BYTES) {
+                stored = new ChangePosition(bytes.getLong(), bytes.getLong());
+                expiredThroughMillis = bytes.getLong();
+            }
         } catch (CorruptionException e) {
-            stored = ChangePosition.NONE;
+            return ChangePosition.NONE;
         }
         return stored;
+    }
+
+    /**
+     * Says so once for each step of the clock. Keys that had expired are alive again then, and no list names them. So the
+     * position counts as broken.
+     */
+    boolean isClockSetBack() {
+        long nowMillis = node.clock().nowMillis();
+        boolean isSetBack = expiredThroughMillis - nowMillis > CLOCK_STEP_MILLIS_MAX;
+        expiredThroughMillis = isSetBack ? nowMillis : Math.max(expiredThroughMillis, nowMillis);
+        return isSetBack;
     }
 
     void worked(long nanos) {
@@ -78,9 +101,10 @@ final class IndexCommits {
             for (OpenIndex index : changed) {
                 index.commit();
             }
-            file.write(ByteBuffer.allocate(2 * Long.BYTES)
+            file.write(ByteBuffer.allocate(FILE_BYTES)
                     .putLong(position.mark())
                     .putLong(position.offset())
+                    .putLong(Math.max(expiredThroughMillis, node.clock().nowMillis()))
                     .array());
             stored = position;
         }

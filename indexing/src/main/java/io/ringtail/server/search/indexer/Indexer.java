@@ -180,7 +180,9 @@ public final class Indexer {
             dismissWaiters();
             return;
         }
-        ChangePage page = node.store().changeList().read(position != null ? position : commits.load(), PAGE_BYTES);
+        ChangePosition from = position != null ? position : commits.load();
+        ChangePage page =
+                node.store().changeList().read(commits.isClockSetBack() ? ChangePosition.NONE : from, PAGE_BYTES);
         arrived.forEach(waiter -> waiter.goal = page.end().position());
         apply(page, reader);
         position = page.next();
@@ -207,9 +209,9 @@ public final class Indexer {
     }
 
     private void apply(ChangePage page, KeyReader reader) throws IOException {
-        if (page.isBroken()) {
-            scan = null;
-            for (OpenIndex index : indexes.all()) {
+        for (OpenIndex index : indexes.all()) {
+            if (page.isBroken() || index.hasMissedClearing()) {
+                scan = null;
                 index.scanAgain();
             }
         }
@@ -247,7 +249,8 @@ public final class Indexer {
         for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
             Waiter waiter = each.next();
             boolean isOpen = indexes.find(waiter.index.index()) == waiter.index;
-            boolean isReached = isOpen && !page.next().isBefore(waiter.goal) && !unfinished.contains(waiter.index);
+            boolean isRead = end != null || !page.next().isBefore(waiter.goal);
+            boolean isReached = isOpen && isRead && !unfinished.contains(waiter.index);
             if (isReached && refreshed.add(waiter.index)) {
                 waiter.index.show(end);
             }

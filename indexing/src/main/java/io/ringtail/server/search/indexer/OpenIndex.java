@@ -30,6 +30,7 @@ public final class OpenIndex {
     private static final Logger LOG = LoggerFactory.getLogger(OpenIndex.class);
     private static final String SCANNED = "scanned";
     private static final String NODE = "node";
+    private static final String FLOOR = "floor";
     private static final int EXPIRED_AT_ONCE_MAX = 256;
     private static final int IDLE_SECONDS_MIN = 2;
 
@@ -42,6 +43,12 @@ public final class OpenIndex {
 
     /** The partitions in which it has a document for each key, as far as the change list is read. Replaced, not changed. */
     private volatile BitSet scanned;
+
+    /** How often all partitions have become unscanned. */
+    private volatile int rescans;
+
+    /** The time through which the database was cleared when the scan began. */
+    private long floor;
 
     /** Searches see all changes up to here; null while they may not. */
     private volatile ChangePage.@Nullable End shown;
@@ -70,6 +77,7 @@ public final class OpenIndex {
         }
         Map<String, String> notes = local.committed();
         mayHaveStale = !notes.isEmpty();
+        floor = notes.isEmpty() ? floorOfStore() : Long.parseLong(notes.getOrDefault(FLOOR, "0"));
         // Files that were copied from another node follow another change list.
         scanned = Long.toString(node.selfId()).equals(notes.get(NODE))
                 ? BitSet.valueOf(HexFormat.of().parseHex(notes.getOrDefault(SCANNED, "")))
@@ -89,6 +97,11 @@ public final class OpenIndex {
         BitSet left = (BitSet) partitions.clone();
         left.andNot(scanned);
         return left;
+    }
+
+    /** A search reads this before it asks what is unscanned. Its answer counts only if the number stays the same. */
+    public int rescans() {
+        return rescans;
     }
 
     /** Only during its first scan may an index answer for keys that it has not seen yet, as in Redis. */
@@ -129,8 +142,19 @@ public final class OpenIndex {
         scanned = more;
     }
 
+    /** A {@code FLUSHDB} that is older than the index leaves it in force, and may reach this replica after the scan. */
+    boolean hasMissedClearing() {
+        return floor != floorOfStore();
+    }
+
+    private long floorOfStore() {
+        return node.store().floor(index.entry().database());
+    }
+
     void scanAgain() throws IOException {
         scanned = new BitSet();
+        rescans = rescans + 1;
+        floor = floorOfStore();
         // The scan looks for documents whose keys are gone among those that were shown.
         local.refresh();
         mayHaveStale = local.statistics().documents() > 0;
@@ -226,6 +250,11 @@ public final class OpenIndex {
 
     private Map<String, String> notes() {
         return Map.of(
-                NODE, Long.toString(node.selfId()), SCANNED, HexFormat.of().formatHex(scanned.toByteArray()));
+                NODE,
+                Long.toString(node.selfId()),
+                FLOOR,
+                Long.toString(floor),
+                SCANNED,
+                HexFormat.of().formatHex(scanned.toByteArray()));
     }
 }

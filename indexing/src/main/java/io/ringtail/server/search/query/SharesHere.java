@@ -55,6 +55,7 @@ public final class SharesHere {
             ParsedRequest parsed,
             IndexPlacement placement,
             OpenIndex index,
+            int rescans,
             double indexedShare,
             Consumer<Outcome> told) {}
 
@@ -71,6 +72,7 @@ public final class SharesHere {
             told.accept(share.refused(Reason.BUILDING, "the index is being opened"));
             return;
         }
+        int rescans = index.rescans();
         BitSet unscanned = index.unscannedOf(share.partitions());
         SearchRequest.Kind kind = share.request().kind();
         boolean isLenient = share.mayBeUnfinished()
@@ -84,7 +86,14 @@ public final class SharesHere {
             // A lenient share has been refused before, so it tells that indexing goes on even if the scan is over.
             catchUp(
                     indexer,
-                    new Work(share, parsed, placement, index, isLenient ? Math.min(indexedShare, 0.99) : 1, told));
+                    new Work(
+                            share,
+                            parsed,
+                            placement,
+                            index,
+                            rescans,
+                            isLenient ? Math.min(indexedShare, 0.99) : 1,
+                            told));
         }
     }
 
@@ -155,9 +164,11 @@ public final class SharesHere {
         }
     }
 
-    /** Whether the index was closed during the search, or may have given up some of the partitions. */
+    /** Whether the index was closed during the search, has begun a new scan, or may have given up partitions. */
     private boolean isOvertaken(Indexer ready, Work work) {
-        return node.ring() != work.placement.ring() || ready.indexes().find(work.parsed.index) != work.index;
+        return node.ring() != work.placement.ring()
+                || ready.indexes().find(work.parsed.index) != work.index
+                || work.index.rescans() != work.rescans;
     }
 
     private final class Contents implements ContentSource {

@@ -47,6 +47,9 @@ public final class FollowedLists {
     private static final long PULL_NANOS = 1_000_000_000L;
     private static final long SAVE_NANOS = 5_000_000_000L;
 
+    /** A repair has no limit on its rate, and on a full disk it fails again and again. */
+    private static final int PROOF_PAUSE_MILLIS = 250;
+
     /** After so long another replica may do better. */
     private static final long WAIT_NANOS_MAX = 1_000_000_000L;
 
@@ -94,7 +97,7 @@ public final class FollowedLists {
     private final DataLoop links;
     private final Loop loop;
     private final Indexes indexes;
-    private final Proofs proofs;
+    private final PartitionProofs proofs;
     private final PositionsFile file;
     private final Map<Long, FollowedList> lists = new TreeMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
@@ -111,7 +114,7 @@ public final class FollowedLists {
         this.indexes = indexes;
         node = links.node();
         loop = links.loop();
-        proofs = new Proofs(node, indexes, placements);
+        proofs = new PartitionProofs(node, indexes, placements);
         file = new PositionsFile(node.store(), positions);
     }
 
@@ -162,11 +165,17 @@ public final class FollowedLists {
             boolean needsWatch = !list.isWhollyProven
                     && !list.isProving
                     && links.reaches(list.memberId)
-                    && !proofs.advance(now, list, isProof -> loop.schedule(this::proceed, isProof ? 0 : RETRY_MILLIS));
+                    && !proofs.advance(
+                            now, list, isProof -> loop.schedule(() -> proved(list), isProof ? 0 : PROOF_PAUSE_MILLIS));
             if (needsWatch || (!waiters.isEmpty() && waiters.getLast().ticket > list.answeredTicket)) {
                 pull(list);
             }
         }
+    }
+
+    private void proved(FollowedList list) {
+        list.isProving = false;
+        proceed();
     }
 
     /** Takes up a new ring or catalog. */

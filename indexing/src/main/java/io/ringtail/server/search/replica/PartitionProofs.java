@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * Runs the repairs that prove partitions of a {@link FollowedList}, and forgets what a new ring or catalog has disproved.
  * Confined to the loop of {@link FollowedLists}.
  */
-final class Proofs {
+final class PartitionProofs {
     /** A failed repair loses the proof of no more partitions. */
     private static final int PARTITIONS_AT_ONCE = 256;
 
@@ -27,7 +27,7 @@ final class Proofs {
     private final Indexes indexes;
     private final Placements placements;
 
-    Proofs(ClusterNode node, Indexes indexes, Placements placements) {
+    PartitionProofs(ClusterNode node, Indexes indexes, Placements placements) {
         this.node = node;
         this.indexes = indexes;
         this.placements = placements;
@@ -52,7 +52,7 @@ final class Proofs {
     /**
      * Begins a repair if anything is left to prove, and the replica is known to list the prefixes in question.
      *
-     * @param told whether the repair has proven anything
+     * @param told whether the repair has proven anything. It decides when the list may be proven again
      * @return false if it is waiting for the replica to list more prefixes
      */
     boolean advance(Ring ring, FollowedList list, Consumer<Boolean> told) {
@@ -106,7 +106,6 @@ final class Proofs {
         boolean skipsRepair = node.options().flaws().contains(Flaw.POSITION_WITHOUT_REPAIR);
         node.antiEntropy()
                 .fetchPartitions(list.memberId, ring, replication, skipsRepair ? new BitSet() : partitions, isWhole -> {
-                    list.isProving = false;
                     boolean isProof = isWhole && list.breaks == breaks && node.ring() == ring;
                     if (isProof) {
                         lacking.forEach(
