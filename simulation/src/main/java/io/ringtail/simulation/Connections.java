@@ -28,9 +28,16 @@ final class Connections {
 
     private static final long WAY_NANOS = 100_000;
     private static final Pattern UNKNOWN = Pattern.compile("(TIMEOUT|MISCONF).*");
-    private static final Pattern REFUSED = Pattern.compile("(NOREPLICAS|CLUSTERDOWN|EXECABORT).*");
-    private static final Set<String> PROVOKED =
-            Set.of(Result.WRONGTYPE, Result.HALFWAY, Result.TOO_LONG, Result.NO_SUCH_KEY);
+    private static final Pattern REFUSED = Pattern.compile(
+            "(NOREPLICAS|CLUSTERDOWN|EXECABORT|(TRYAGAIN|LOADING) the index|ERR this node cannot write its"
+                    + " topology).*");
+    private static final Set<String> PROVOKED = Set.of(
+            Result.WRONGTYPE,
+            Result.HALFWAY,
+            Result.TOO_LONG,
+            Result.NO_SUCH_KEY,
+            Result.NO_SUCH_INDEX,
+            Result.DEFINED);
 
     /**
      * @param lines as {@link Requests} writes them

@@ -21,9 +21,15 @@ final class Deployment {
     private final SyncPolicy syncPolicy;
     private final List<Integer> firstVersions;
     private final List<Integer> versions;
+    private final boolean hasSearch;
 
     /** @param versions of the first machines, by index; further machines get the newest */
     Deployment(RandomGenerator random, SyncPolicy syncPolicy, List<Integer> versions) {
+        this(random, syncPolicy, versions, false);
+    }
+
+    private Deployment(RandomGenerator random, SyncPolicy syncPolicy, List<Integer> versions, boolean hasSearch) {
+        this.hasSearch = hasSearch;
         this.random = random;
         this.syncPolicy = syncPolicy;
         this.firstVersions = List.copyOf(versions);
@@ -44,6 +50,15 @@ final class Deployment {
         return new Deployment(random, syncPolicy, versions);
     }
 
+    /** An index needs the newest version at all members. */
+    static Deployment withSearch(RandomGenerator random, SyncPolicy syncPolicy) {
+        return new Deployment(random, syncPolicy, List.of(), true);
+    }
+
+    boolean hasSearch() {
+        return hasSearch;
+    }
+
     boolean isMixed() {
         return firstVersions.stream().anyMatch(version -> version < ProtocolVersion.NEWEST);
     }
@@ -53,7 +68,8 @@ final class Deployment {
     }
 
     Program programOf(int machine) {
-        return new Program(machine < versions.size() ? versions.get(machine) : ProtocolVersion.NEWEST, syncPolicy);
+        return new Program(
+                machine < versions.size() ? versions.get(machine) : ProtocolVersion.NEWEST, syncPolicy, hasSearch);
     }
 
     /** The machine is about to start again. Every other restart brings the newest program. */

@@ -139,6 +139,11 @@ final class FamilyClients implements StrictWorkload {
     }
 
     @Override
+    public boolean clearsDatabase() {
+        return true;
+    }
+
+    @Override
     public void stop() {
         unread = families.size();
         for (Family family : families) {

@@ -26,6 +26,12 @@ record Result(Status status, String text, Span span) {
 
     static final String NO_SUCH_KEY = "ERR no such key";
 
+    /** Stands for the errors of all commands that name an unknown index. */
+    static final String NO_SUCH_INDEX = "NO_SUCH_INDEX";
+
+    /** Stands for the errors of an index or a field that is defined twice. */
+    static final String DEFINED = "DEFINED";
+
     enum Status {
         /** It got a reply that one Redis could give, which may be an error. */
         ANSWERED,
@@ -59,6 +65,12 @@ record Result(Status status, String text, Span span) {
     private static String shortened(String error) {
         if (error.startsWith(WRONGTYPE)) {
             return WRONGTYPE;
+        }
+        if (error.endsWith(": no such index") || error.equalsIgnoreCase("Unknown index name")) {
+            return NO_SUCH_INDEX;
+        }
+        if (error.equals("Index already exists") || error.startsWith("Duplicate field")) {
+            return DEFINED;
         }
         return error.contains(HALFWAY) ? HALFWAY : error.contains(" is too long: ") ? TOO_LONG : error;
     }

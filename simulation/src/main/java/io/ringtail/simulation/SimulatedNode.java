@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.simulation.check.Gauge;
 import io.ringtail.simulation.check.Held;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.simulation.check.IndexEqualsStore;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -116,6 +117,9 @@ public interface SimulatedNode {
 
     /** Shows the record of each key in its store, hidden ones too, and no elements. Both are valid during the call. */
     void forEachKey(BiConsumer<Key, Record> visitor);
+
+    /** What each search index has, and what it should have by the store. Only for a program with search. */
+    List<IndexEqualsStore.Documents> documents(String field);
 
     /**
      * Walks all live keys of the cluster.

@@ -70,6 +70,9 @@ public final class Simulation {
             StrictWorkload.Kind.FAMILIES, StrictWorkload.Kind.HOT_KEYS, StrictWorkload.Kind.QUEUES,
             StrictWorkload.Kind.LONG_COMMANDS);
 
+    /** Tests know many of the seeds below this one. From here on, every tenth strict run has search. */
+    private static final long FIRST_SEARCH_SEED = 1_007;
+
     /** No clock jumps: a single node shows an expired key again when its clock is set back. */
     private static final Set<Fault.Kind> OF_SINGLE_NODE = EnumSet.of(Fault.Kind.CRASH, Fault.Kind.POWER_LOSS,
             Fault.Kind.PAUSE, Fault.Kind.SLOW_NODE, Fault.Kind.DISK_STALL, Fault.Kind.DISK_FULL);
@@ -102,10 +105,10 @@ public final class Simulation {
     private final Map<String, Long> everSettled = new HashMap<>();
 
     public Simulation(long seed, SimulationOptions options, NodeFactory factory) {
-        this(seed, options, factory, SyncPolicy.ALWAYS);
+        this(seed, options, factory, SyncPolicy.ALWAYS, false);
     }
 
-    private Simulation(long seed, SimulationOptions options, NodeFactory factory, SyncPolicy syncPolicy) {
+    private Simulation(long seed, SimulationOptions options, NodeFactory factory, SyncPolicy syncPolicy, boolean hasSearch) {
         this.options = options;
         this.syncPolicy = syncPolicy;
         this.world = new SimulatedWorld(seed);
@@ -115,7 +118,9 @@ public final class Simulation {
         this.skewMaxMillis = clocksAgree ? 0 : 1 + random.nextLong(SKEW_MAX_MILLIS);
         this.workload = new Workload(random, nodes, datacenters(seed), (seed & 16) == 0, seed % 5 < 2);
         this.hasDatacenters = datacenters(seed) != Workload.Datacenters.NONE;
-        this.deployment = Deployment.draw(new SplittableRandom(seed), nodes, syncPolicy);
+        this.deployment = hasSearch
+                ? Deployment.withSearch(new SplittableRandom(seed), syncPolicy)
+                : Deployment.draw(new SplittableRandom(seed), nodes, syncPolicy);
         this.cluster = new SimulatedCluster(world, factory, options, workload.keyspaces(), workload.leastMembers(),
                 1 + random.nextInt(2), mending(seed), deployment);
     }
@@ -126,7 +131,7 @@ public final class Simulation {
         options.faults().stream().filter(kind -> hasDatacenters || !kind.isOfDatacenter()).forEach(kinds::add);
         boolean hasOneCopy =
                 nodes == 1 || workload.keyspaces().stream().anyMatch(each -> each.replicationFactor() == 1);
-        if (syncPolicy != SyncPolicy.ALWAYS && (hasOneCopy || deployment.isMixed())) {
+        if (syncPolicy != SyncPolicy.ALWAYS && (hasOneCopy || deployment.isMixed()) && !mayLoseWrites()) {
             // Nobody has what a single replica forgets, and older versions count a replica that has forgotten.
             kinds.removeAll(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.DATACENTER_DEATH));
         }
@@ -138,6 +143,11 @@ public final class Simulation {
             kinds.remove(Fault.Kind.DISK_FULL);
         }
         return kinds;
+    }
+
+    /** An index that is ahead of its store shows best where no other replica brings the lost writes back. */
+    private boolean mayLoseWrites() {
+        return deployment.hasSearch() && nodes == 1 && syncPolicy != SyncPolicy.ALWAYS;
     }
 
     /**
@@ -166,14 +176,23 @@ public final class Simulation {
         RandomGenerator choices = new SplittableRandom(seed).split();
         boolean isSingle = choices.nextInt(SINGLE_NODE_ONE_IN) == 0 && options.nodes() == 0;
         SyncPolicy syncPolicy = choices.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
-        List<StrictWorkload.Kind> workloads = WORKLOADS.stream().filter(options.workloads()::contains).toList();
-        StrictWorkload.Kind workload = workloads.get(choices.nextInt(workloads.size()));
-        Simulation simulation = new Simulation(seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy);
+        StrictWorkload.Kind workload = drawWorkload(seed, options.workloads(), choices);
+        Simulation simulation = new Simulation(seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy,
+                workload == StrictWorkload.Kind.SEARCH);
         return simulation.run(() -> simulation.workStrictly(workload));
     }
 
+    private static StrictWorkload.Kind drawWorkload(long seed, Set<StrictWorkload.Kind> allowed, RandomGenerator choices) {
+        List<StrictWorkload.Kind> others = WORKLOADS.stream().filter(allowed::contains).toList();
+        boolean isSearchSeed = seed >= FIRST_SEARCH_SEED && (seed - FIRST_SEARCH_SEED) % 10 == 0;
+        return allowed.contains(StrictWorkload.Kind.SEARCH) && (isSearchSeed || others.isEmpty())
+                ? StrictWorkload.Kind.SEARCH
+                : others.get(choices.nextInt(others.size()));
+    }
+
     private void workStrictly(StrictWorkload.Kind kind) {
-        long nanos = options.faultSeconds() * SECOND / 3;
+        // Search has work that is done only every few seconds.
+        long nanos = options.faultSeconds() * SECOND * (kind == StrictWorkload.Kind.SEARCH ? 2 : 1) / 3;
         boolean ambushes = random.nextInt(3) != 0;
         Connections connections = new Connections(world, cluster);
         if (random.nextInt(3) == 0) {
@@ -197,13 +216,15 @@ public final class Simulation {
             case HOT_KEYS -> new HotKeyClients(world, connections, pacing);
             case QUEUES -> new QueueClients(world, connections, pacing);
             case LONG_COMMANDS -> new FamilyClients(world, pacing, "", true);
+            case SEARCH -> new SearchClients(world, cluster, connections, pacing,
+                    faults.stream().filter(fault -> mayLoseWrites() && fault.kind() == Fault.Kind.POWER_LOSS).toList());
         };
         for (int i = 0; i < options.clients(); i++) {
             clients.addClient();
         }
         List<StrictWorkload> all = new ArrayList<>(List.of(clients));
-        // A power cut may take the only copy of a weak write's pages. Families clear the database.
-        if (nodes > 1 && syncPolicy == SyncPolicy.ALWAYS && !(clients instanceof FamilyClients)) {
+        // A power cut may take the only copy of a weak write's pages.
+        if (nodes > 1 && syncPolicy == SyncPolicy.ALWAYS && !clients.clearsDatabase()) {
             all.add(new WeakWriters(world, connections, pacing));
             all.getLast().addClient();
             all.getLast().addClient();

@@ -14,11 +14,18 @@ public interface StrictWorkload {
         /** Producers, consumers and waiting clients: {@link QueueClients}. */
         QUEUES,
         /** Long scripts, spills, inodes and orphans: {@link FamilyClients} with {@link LongCommands}. */
-        LONG_COMMANDS
+        LONG_COMMANDS,
+        /** Hashes and JSON documents, their indexes, and searches: {@link SearchClients}. */
+        SEARCH
     }
 
     /** Adds a client, which works until {@link #stop}. */
     void addClient();
+
+    /** Whether its clients may delete the keys of others. */
+    default boolean clearsDatabase() {
+        return false;
+    }
 
     /** The faults are over. The last commands and reads are tried until they succeed. */
     void stop();

@@ -26,7 +26,7 @@ public record IndexEntry(
         List<String> prefixes,
         List<String> words) {
     public IndexEntry {
-        if (database < 0 || database >= Key.MAX_DATABASES || prefixes.isEmpty()) {
+        if (database < 0 || database >= Key.HIDDEN_DATABASE || prefixes.isEmpty()) {
             throw new IllegalArgumentException(
                     "an index of database " + database + " with " + prefixes.size() + " prefixes");
         }

@@ -25,6 +25,7 @@ import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
@@ -44,6 +45,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.sstable.Compression;
+import io.ringtail.search.index.IndexHome;
 import io.ringtail.server.Server;
 import io.ringtail.server.checkpoint.CheckpointCommand;
 import io.ringtail.server.checkpoint.Checkpointer;
@@ -52,12 +54,14 @@ import io.ringtail.server.command.data.DataCommands;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.orphan.CollectCommand;
+import io.ringtail.server.search.command.SearchCommands;
 import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.NodeFactory;
 import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.Workload;
 import io.ringtail.simulation.check.Gauge;
 import io.ringtail.simulation.check.Held;
+import io.ringtail.simulation.check.IndexEqualsStore;
 import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedTransport;
@@ -70,10 +74,12 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -128,11 +134,12 @@ final class RunningNode implements SimulatedNode {
     private final List<NodeClients> loops = new ArrayList<>();
     private final Services services;
     private final StoreSession reader;
+    private final @Nullable SimulatedSearch search;
     private boolean syncing;
     private @Nullable Topology fingerprinted;
     private String fingerprint = "";
 
-    RunningNode(NodeFactory.Setup setup, Map<Integer, Integer> reachedVersions)
+    RunningNode(NodeFactory.Setup setup, Map<Integer, Integer> reachedVersions, Supplier<IndexHome> indexes)
             throws IOException {
         this.setup = setup;
         this.machine = setup.machine();
@@ -181,7 +188,7 @@ final class RunningNode implements SimulatedNode {
                         new MembershipListener() {
                             @Override
                             public void joined(Topology topology) {
-                                epochBegan(topology);
+                                epochBegan(topology.withCatalog(IndexCatalog.EMPTY));
                             }
 
                             @Override
@@ -206,18 +213,24 @@ final class RunningNode implements SimulatedNode {
         Configuration configuration = new Configuration();
         configuration.start("repair-interval", Long.toString(repair.intervalMillis() / 1000));
         configuration.start("repair-rate", Long.toString(repair.bytesPerSecond()));
-        services = Server.services(configuration, data, RunningNode::register, flush -> {});
+        services = Server.services(configuration, data, this::register, flush -> {});
         services.scripts().simulate(new SimulatedScheduler(controlLoop, machine.random()));
         for (int i = 0; i < setup.dataLoops(); i++) {
             loops.add(new NodeClients(
                     setup, node, store, data, services, machine.newLoop("data-" + i), i + 1, this::syncSoon));
         }
+        search = setup.program().hasSearch()
+                ? new SimulatedSearch(node, services, loops.getFirst(), DIRECTORY, indexes.get())
+                : null;
     }
 
-    private static void register(CommandTable table) {
+    private void register(CommandTable table) {
         DataCommands.register(table);
         CollectCommand.register(table);
         CheckpointCommand.register(table);
+        if (setup.program().hasSearch()) {
+            SearchCommands.register(table, () -> Objects.requireNonNull(search).context());
+        }
     }
 
     /** From run to run a spill takes all elements of a long command, most of them, or those of large ones only. */
@@ -381,6 +394,9 @@ final class RunningNode implements SimulatedNode {
             if (!dead) {
                 node.stop();
             }
+            if (search != null) {
+                search.close();
+            }
             services.scripts().threads().close();
             loops.forEach(NodeClients::close);
             reader.close();
@@ -492,6 +508,11 @@ final class RunningNode implements SimulatedNode {
                 }
             }
         }
+    }
+
+    @Override
+    public List<IndexEqualsStore.Documents> documents(String field) {
+        return Objects.requireNonNull(search).documents(field);
     }
 
     @Override

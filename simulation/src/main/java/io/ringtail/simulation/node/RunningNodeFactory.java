@@ -1,5 +1,6 @@
 package io.ringtail.simulation.node;
 
+import io.ringtail.search.index.IndexHome;
 import io.ringtail.simulation.NodeFactory;
 import io.ringtail.simulation.SimulatedNode;
 import java.io.IOException;
@@ -7,15 +8,18 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Makes nodes of the production code. What a node is to find again is on its disk, but for its cluster's version. */
+/** Makes nodes of the production code. What a node is to find again is on its disk, but for its cluster's version and its indexes. */
 public final class RunningNodeFactory implements NodeFactory {
     /** By the index of the machine. It stands for the file in which a server keeps its cluster's version. */
     private final Map<Integer, Integer> reachedVersions = new HashMap<>();
 
+    /** By the index of the machine, too. */
+    private final Map<Integer, IndexHome> indexes = new HashMap<>();
+
     @Override
     public SimulatedNode create(Setup setup) {
         try {
-            return new RunningNode(setup, reachedVersions);
+            return new RunningNode(setup, reachedVersions, () -> indexes.computeIfAbsent(setup.machine().index(), _ -> IndexHome.inMemory()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

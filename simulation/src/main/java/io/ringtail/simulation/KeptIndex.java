@@ -1,0 +1,90 @@
+package io.ringtail.simulation;
+
+import io.ringtail.simulation.Connections.Command;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The index of one {@link DocumentType}, as a program keeps it: it asks {@code FT.INFO}, and creates or alters the index
+ * until it is as wanted. So an outcome that is unknown does no harm. Confined to the world's thread.
+ */
+final class KeptIndex {
+    final DocumentType type;
+    private int generation;
+
+    /** How many fields are to be added to the definition. */
+    private int addedFields;
+
+    /** The command that the last {@code FT.INFO} has called for. */
+    private @Nullable String remedy;
+
+    /** Counts the commands that may begin a first indexing. */
+    private int changes;
+
+    private boolean isBuilt;
+
+    KeptIndex(DocumentType type) {
+        this.type = type;
+    }
+
+    /** An index that replaces a dropped one has another name, because a node may learn of the drop late. */
+    String name() {
+        return type + "-" + generation;
+    }
+
+    /** Whether {@code FT.INFO} has said that the first indexing is over. */
+    boolean isBuilt() {
+        return isBuilt;
+    }
+
+    /** A search is outside of a first indexing if the index was built when it began, and this has stayed the same. */
+    int changes() {
+        return changes;
+    }
+
+    /** The next step towards the index that is wanted. */
+    Command next() {
+        String lines = remedy;
+        if (lines != null) {
+            changed();
+            return new Command(lines, _ -> {});
+        }
+        int before = changes;
+        return new Command("FT.INFO " + name(), result -> {
+            if (result.isAnswered() && changes == before) {
+                told(result);
+            }
+        });
+    }
+
+    private void told(Result info) {
+        List<String> words = info.words();
+        String added = "added" + addedFields;
+        if (info.text().equals(Result.NO_SUCH_INDEX)) {
+            remedy = "FT.CREATE " + name() + " " + type.definition();
+        } else if (addedFields > 0 && !words.contains(added)) {
+            remedy = "FT.ALTER " + name() + " SCHEMA ADD " + type.field(added, "TEXT");
+        } else {
+            isBuilt |= words.get(words.indexOf("indexing") + 1).equals("0");
+        }
+    }
+
+    void wantAnotherField() {
+        changed();
+        addedFields++;
+    }
+
+    /** Wants a new index in place of this one. */
+    Command drop() {
+        Command drop = new Command("FT.DROPINDEX " + name(), _ -> {});
+        changed();
+        generation++;
+        return drop;
+    }
+
+    private void changed() {
+        changes++;
+        isBuilt = false;
+        remedy = null;
+    }
+}
