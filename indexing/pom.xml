@@ -15,5 +15,6 @@
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-search</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-types</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

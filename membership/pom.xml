@@ -16,7 +16,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The tests of quorum and cluster use the fixtures of this module. -->
+      <!-- The tests of quorum, cluster and indexing use the fixtures of this module. -->
       <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>fixtures</id><phase>package</phase></execution></executions></plugin>
     </plugins>
   </build>

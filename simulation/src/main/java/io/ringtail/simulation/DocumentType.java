@@ -51,8 +51,8 @@ enum DocumentType {
     /** Enough for an inode. Documents with more have long fillers too, and so several pages. */
     private static final int SHORT_FILLERS_MAX = 8;
 
-    private static final int FILLERS_MAX = 24;
-    private static final int LONG_FILLER_BYTES = 400;
+    private static final int FILLERS_MAX = 14;
+    private static final int LONG_FILLER_BYTES = 500;
 
     final String prefix;
     private final String pathStart;
@@ -82,9 +82,9 @@ enum DocumentType {
     }
 
     static int drawFillers(RandomGenerator random) {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(16)) {
             case 0 -> random.nextInt(SHORT_FILLERS_MAX, FILLERS_MAX);
-            case 1, 2 -> random.nextInt(SHORT_FILLERS_MAX);
+            case 1, 2, 3 -> random.nextInt(SHORT_FILLERS_MAX);
             default -> 0;
         };
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 final class DocumentWrites {
     /** Of each type. The first keys are busy. The others are rare, so that a later write seldom mends their documents. */
-    private static final int KEY_COUNT = 24;
+    private static final int KEY_COUNT = 16;
 
     private static final int BUSY_KEY_COUNT = 4;
     private static final int EXPIRING_ONE_IN = 4;

@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SearchClients implements StrictWorkload {
     private static final long PATIENCE_MILLIS = 500;
-    private static final long FIRST_INDEX_MILLIS_MAX = 2_000;
-    private static final long LAST_ROUND_MILLIS = 300;
+    private static final long FIRST_INDEX_MILLIS_MAX = 1_000;
+    private static final long LAST_ROUND_MILLIS = 100;
     private static final int DEPTH_MAX = 3;
     private static final int SEARCH_PERCENT = 35;
-    private static final int REDEFINES_ONE_IN = 20;
+    private static final int REDEFINES_ONE_IN = 12;
     private static final int RECENT_WRITES = 40;
     private static final String ALL_ROWS = " LIMIT 0 1000";
 

@@ -191,8 +191,7 @@ public final class Simulation {
     }
 
     private void workStrictly(StrictWorkload.Kind kind) {
-        // Search has work that is done only every few seconds.
-        long nanos = options.faultSeconds() * SECOND * (kind == StrictWorkload.Kind.SEARCH ? 2 : 1) / 3;
+        long nanos = options.faultSeconds() * SECOND / 3;
         boolean ambushes = random.nextInt(3) != 0;
         Connections connections = new Connections(world, cluster);
         if (random.nextInt(3) == 0) {
@@ -469,7 +468,9 @@ public final class Simulation {
         world.runUntil(untilNanos);
         cluster.observeTopologies();
         cluster.serving().forEach((index, node) -> bounds.observe(index, node.gauges()));
-        if (++steps % STEPS_BETWEEN_STAMP_CHECKS == 0 && !hasUnequalStamps && nodes > 1) {
+        // Documents are large, so comparing them all would take most of a run's time.
+        int stepsBetween = STEPS_BETWEEN_STAMP_CHECKS * (deployment.hasSearch() ? 8 : 1);
+        if (++steps % stepsBetween == 0 && !hasUnequalStamps && nodes > 1) {
             hasUnequalStamps = violations.addAll(InSyncMeansEqual.check(stampedReplicas()));
         }
     }

@@ -51,10 +51,10 @@ import org.jspecify.annotations.Nullable;
  * files of positions are on the simulated disk. Confined to the world's thread.
  */
 final class SimulatedSearch {
-    private static final long[] COMMIT_MILLIS = {20, 400, 3_000};
+    private static final long[] COMMIT_MILLIS = {200, 1_000, 3_000};
 
     /** In the smallest lists, positions break all the time. */
-    private static final long[] LIST_BYTES = {512, 4 << 10, 1 << 20, 1 << 20, 1 << 20};
+    private static final long[] LIST_BYTES = {2 << 10, 8 << 10, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20};
 
     private static final int DOCUMENTS_MAX = 10_000;
 
@@ -80,7 +80,7 @@ final class SimulatedSearch {
         SimulatedLoop loop = clients.loop();
         SimulatedMachine machine = loop.machine();
         long seed = machine.world().seed();
-        node.store().changeList().bytesMax(LIST_BYTES[Math.floorMod(seed / 10, LIST_BYTES.length)]);
+        node.store().changeList().bytesMax(LIST_BYTES[Math.floorMod(seed, LIST_BYTES.length)]);
         Executor threads = task -> {
             if (!loop.offload(task)) {
                 throw new RejectedExecutionException();
