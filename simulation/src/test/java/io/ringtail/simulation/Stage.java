@@ -46,12 +46,20 @@ final class Stage implements AutoCloseable {
 
     /** @param versions of the node protocol, one for each node */
     Stage(Set<Flaw> flaws, List<Integer> versions) {
-        deployment = new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, versions);
+        this(flaws, new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, versions), versions.size());
+    }
+
+    static Stage withSearch(int nodes) {
+        return new Stage(Set.of(), Deployment.withSearch(new SplittableRandom(1), SyncPolicy.ALWAYS), nodes);
+    }
+
+    private Stage(Set<Flaw> flaws, Deployment deployment, int nodes) {
+        this.deployment = deployment;
         cluster = new SimulatedCluster(world, new RunningNodeFactory(), SimulationOptions.DEFAULT.withFlaws(flaws),
                 List.of(Keyspace.DEFAULT), List.of(), 1, Mending.HINTS, deployment);
-        cluster.start(versions.size(), 0);
+        cluster.start(nodes, 0);
         pass(3000);
-        memberIds = IntStream.range(0, versions.size()).mapToObj(index -> node(index).memberId()).toList();
+        memberIds = IntStream.range(0, nodes).mapToObj(index -> node(index).memberId()).toList();
     }
 
     void pass(long millis) {

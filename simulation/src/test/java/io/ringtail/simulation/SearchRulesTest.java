@@ -1,0 +1,72 @@
+package io.ringtail.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.message.MessageType;
+import org.junit.jupiter.api.Test;
+
+/** Rare cases of search, played step by step. */
+class SearchRulesTest {
+    private static final String CREATE = "FT.CREATE i SCHEMA n NUMERIC";
+    private static final String SEARCH = "FT.SEARCH i * NOCONTENT";
+    private static final long DAY_MILLIS = 86_400_000;
+
+    /** Longer than it takes for indexes to be committed, and for positions to be saved. */
+    private static final long SAVE_MILLIS = 6_000;
+
+    @Test
+    void aFlushThatIsOlderThanTheIndexReachesAReplicaAfterItsScan() {
+        try (Stage stage = Stage.withSearch(3)) {
+            assertThat(stage.insist(0, "HSET old n 1")).isEqualTo("1");
+            stage.pass(100);
+            stage.crash(2, 2_000);
+            stage.pass(500);
+            assertThat(stage.insist(0, "FLUSHDB")).isEqualTo("OK");
+            assertThat(stage.insist(0, CREATE)).isEqualTo("OK");
+            stage.lose((from, to, type) -> (from == 2 || to == 2) && type != MessageType.DECIDED);
+            stage.pass(3_000);
+            assertThat(stage.node(2).documents("n").getFirst().indexed()).containsExactly("old 1");
+
+            stage.lose((_, _, _) -> false);
+            stage.breakLinks(0, 2);
+            stage.breakLinks(1, 2);
+            stage.pass(3_000);
+
+            assertThat(stage.insist(2, SEARCH)).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void aKeyIsFoundAgainWhenAWrongClockIsSetBack() {
+        try (Stage stage = Stage.withSearch(1)) {
+            assertThat(stage.ask(0, CREATE + ";HSET k n 1;EXPIRE k 3600;" + SEARCH))
+                    .isEqualTo("1 k");
+            stage.setClockAhead(0, DAY_MILLIS);
+            assertThat(stage.ask(0, SEARCH)).isEqualTo("0");
+
+            stage.setClockAhead(0, -DAY_MILLIS);
+            stage.pass(200);
+
+            assertThat(stage.ask(0, "EXISTS k")).isEqualTo("1");
+            assertThat(stage.ask(0, SEARCH)).isEqualTo("1 k");
+        }
+    }
+
+    @Test
+    void aRestartedReplicaCatchesUpFromItsSavedPositionsWithoutARepair() {
+        try (Stage stage = Stage.withSearch(3)) {
+            assertThat(stage.insist(0, CREATE)).isEqualTo("OK");
+            stage.pass(SAVE_MILLIS);
+            stage.holdUpComparisons(true);
+            stage.crash(2, 1_000);
+            stage.pass(500);
+            assertThat(stage.insist(0, "HSET k n 1")).isEqualTo("1");
+            // Its hint is lost with it, and it cannot answer in the place of the restarted replica.
+            stage.crash(0, DAY_MILLIS);
+            stage.lose((_, _, type) -> type == MessageType.COMPARE || type == MessageType.SEARCH);
+            stage.pass(1_500);
+
+            assertThat(stage.insist(2, SEARCH)).isEqualTo("1 k");
+        }
+    }
+}
