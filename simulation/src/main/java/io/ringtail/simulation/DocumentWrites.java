@@ -13,11 +13,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The writes of {@link SearchClients}. What a write leaves of its keys does not depend on what they held, so the checker
- * needs no order of concurrent writes. Confined to the world's thread.
+ * The writes of {@link SearchClients}. What a write leaves of its keys does not depend on what they held, so the
+ * checker needs no order of concurrent writes. Confined to the world's thread.
  */
 final class DocumentWrites {
-    /** Of each type. The first keys are busy. The others are rare, so that a later write seldom mends their documents. */
+    /**
+     * Of each type. The first keys are busy. The others are rare, so that a later write seldom mends their documents.
+     */
     private static final int KEY_COUNT = 16;
 
     private static final int BUSY_KEY_COUNT = 4;

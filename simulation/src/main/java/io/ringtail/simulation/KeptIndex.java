@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of one {@link DocumentType}, as a program keeps it: it asks {@code FT.INFO}, and creates or alters the index
- * until it is as wanted. So an outcome that is unknown does no harm. Confined to the world's thread.
+ * The index of one {@link DocumentType}, as a program keeps it: it asks {@code FT.INFO}, and creates or alters the
+ * index until it is as wanted. So an outcome that is unknown does no harm. Confined to the world's thread.
  */
 final class KeptIndex {
     final DocumentType type;

@@ -23,11 +23,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that write hashes and JSON documents, and search them through any node. One more client creates the indexes when
- * keys exist already, and sometimes alters or drops them, or clears the database. {@link SearchesAreFresh} checks the
- * searches.
+ * Clients that write hashes and JSON documents, and search them through any node. One more client creates the indexes
+ * when keys exist already, and sometimes alters or drops them, or clears the database. {@link SearchesAreFresh} checks
+ * the searches.
  *
- * <p>After the faults, each node has to answer a search of each index, and {@link IndexEqualsStore} looks into the nodes.
+ * <p>After the faults, each node has to answer a search of each index, and {@link IndexEqualsStore} looks into the
+ * nodes.
  *
  * <p>Confined to the world's thread.
  */

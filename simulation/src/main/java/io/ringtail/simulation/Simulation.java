@@ -108,7 +108,8 @@ public final class Simulation {
         this(seed, options, factory, SyncPolicy.ALWAYS, false);
     }
 
-    private Simulation(long seed, SimulationOptions options, NodeFactory factory, SyncPolicy syncPolicy, boolean hasSearch) {
+    private Simulation(
+            long seed, SimulationOptions options, NodeFactory factory, SyncPolicy syncPolicy, boolean hasSearch) {
         this.options = options;
         this.syncPolicy = syncPolicy;
         this.world = new SimulatedWorld(seed);
@@ -182,7 +183,8 @@ public final class Simulation {
         return simulation.run(() -> simulation.workStrictly(workload));
     }
 
-    private static StrictWorkload.Kind drawWorkload(long seed, Set<StrictWorkload.Kind> allowed, RandomGenerator choices) {
+    private static StrictWorkload.Kind drawWorkload(
+            long seed, Set<StrictWorkload.Kind> allowed, RandomGenerator choices) {
         List<StrictWorkload.Kind> others = WORKLOADS.stream().filter(allowed::contains).toList();
         boolean isSearchSeed = seed >= FIRST_SEARCH_SEED && (seed - FIRST_SEARCH_SEED) % 10 == 0;
         return allowed.contains(StrictWorkload.Kind.SEARCH) && (isSearchSeed || others.isEmpty())

@@ -10,13 +10,13 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves that a search misses no write that was acknowledged before it began, shows nothing that was deleted or replaced
- * before, and counts each key once. Confined to one thread.
+ * Proves that a search misses no write that was acknowledged before it began, shows nothing that was deleted or
+ * replaced before, and counts each key once. Confined to one thread.
  *
- * <p>Each write leaves its key with a number that no other write has, or deletes the key. A write is <i>visible</i> to a
- * search if it began before the search ended, and no later write of the key was acknowledged before the search began. The
- * search has to treat each key as one of its visible writes demands. Keys are judged one by one, because a search is not
- * of one moment.
+ * <p>Each write leaves its key with a number that no other write has, or deletes the key. A write is <i>visible</i> to
+ * a search if it began before the search ended, and no later write of the key was acknowledged before the search began.
+ * The search has to treat each key as one of its visible writes demands. Keys are judged one by one, because a search
+ * is not of one moment.
  */
 public final class SearchesAreFresh {
     /** The number of a key that has none. No query matches it. */

@@ -8,7 +8,10 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Makes nodes of the production code. What a node is to find again is on its disk, but for its cluster's version and its indexes. */
+/**
+ * Makes nodes of the production code. What a node is to find again is on its disk, but for its cluster's version and
+ * its indexes.
+ */
 public final class RunningNodeFactory implements NodeFactory {
     /** By the index of the machine. It stands for the file in which a server keeps its cluster's version. */
     private final Map<Integer, Integer> reachedVersions = new HashMap<>();
@@ -19,7 +22,8 @@ public final class RunningNodeFactory implements NodeFactory {
     @Override
     public SimulatedNode create(Setup setup) {
         try {
-            return new RunningNode(setup, reachedVersions, () -> indexes.computeIfAbsent(setup.machine().index(), _ -> IndexHome.inMemory()));
+            return new RunningNode(setup, reachedVersions,
+                    () -> indexes.computeIfAbsent(setup.machine().index(), _ -> IndexHome.inMemory()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

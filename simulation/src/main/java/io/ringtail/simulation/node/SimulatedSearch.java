@@ -47,8 +47,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Search in one life of a simulated node. The indexes are in memory, and what they have committed outlives the node. The
- * files of positions are on the simulated disk. Confined to the world's thread.
+ * Search in one life of a simulated node. The indexes are in memory, and what they have committed outlives the node.
+ * The files of positions are on the simulated disk. Confined to the world's thread.
  */
 final class SimulatedSearch {
     private static final long[] COMMIT_MILLIS = {200, 1_000, 3_000};

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Commits the indexes of a node, and keeps the position in the change list from which a restart goes on. Confined to the
- * indexer.
+ * Commits the indexes of a node, and keeps the position in the change list from which a restart goes on. Confined to
+ * the indexer.
  *
  * <p>The order makes a crash harmless. First the commit log is synced, so that no index is ahead of the store. Then the
  * indexes are committed. The position is stored last, so that no index is behind it.
@@ -63,8 +63,8 @@ final class IndexCommits {
     }
 
     /**
-     * Says so once for each step of the clock. Keys that had expired are alive again then, and no list names them. So the
-     * position counts as broken.
+     * Says so once for each step of the clock. Keys that had expired are alive again then, and no list names them. So
+     * the position counts as broken.
      */
     boolean isClockSetBack() {
         long nowMillis = node.clock().nowMillis();
