@@ -164,7 +164,8 @@ public final class ChangePull {
 
     private void pass(ChangesMessage page) {
         position = page.next();
-        goal = goal == null ? page.end() : goal;
+        // A replica that has restarted lists its latest changes again, in a new segment behind the first goal.
+        goal = goal == null || goal.mark() != page.end().mark() ? page.end() : goal;
         hadAmnesia |= page.hasAmnesia();
         if (!page.isBroken() && position.isBefore(goal)) {
             askForPage();

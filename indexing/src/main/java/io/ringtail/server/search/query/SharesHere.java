@@ -103,12 +103,14 @@ public final class SharesHere {
             awaitIndexer(ready, work);
             return;
         }
+        // An unfinished index lacks only older keys. FT.INFO tells the progress even while replicas compare their data.
+        boolean needsProof = work.indexedShare == 1 || share.request().kind() != SearchRequest.Kind.INFO;
         FollowedLists.Need need = new FollowedLists.Need(
                 share.indexId(),
                 work.placement,
                 share.partitions(),
                 share.request().level(),
-                work.indexedShare == 1);
+                needsProof);
         followed.catchUp(need, standing -> {
             BitSet lacking = standing.lacking();
             switch (standing.verdict()) {
