@@ -6,7 +6,7 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.search.catalog.SearchIndex;
-import io.ringtail.server.search.query.SearchRequest;
+import io.ringtail.server.search.query.IndexRequest;
 import io.ringtail.server.session.Parts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -25,7 +25,7 @@ final class DocumentDeletion {
 
     private final SearchContext context;
     private final SearchIndex index;
-    private final SearchRequest search;
+    private final IndexRequest search;
     private final CompletableFuture<Long> done = new CompletableFuture<>();
     private long total = -1;
     private long deleted;
@@ -33,7 +33,7 @@ final class DocumentDeletion {
     private DocumentDeletion(SearchContext context, SearchIndex index) {
         this.context = context;
         this.index = index;
-        search = new SearchRequest(SearchRequest.Kind.KEYS, index.entry().name(), QUERY, null, 2);
+        search = new IndexRequest(IndexRequest.Kind.KEYS, index.entry().name(), QUERY, null, 2);
     }
 
     /** Completes with the number of keys. */

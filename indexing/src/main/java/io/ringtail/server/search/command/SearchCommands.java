@@ -14,7 +14,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.CursorRequest;
-import io.ringtail.server.search.query.SearchRequest;
+import io.ringtail.server.search.query.IndexRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -70,17 +70,17 @@ public final class SearchCommands {
     }
 
     private void addQueries() {
-        add("ft.search", -3, (of, call) -> ask(of, call, SearchRequest.Kind.SEARCH))
+        add("ft.search", -3, (of, call) -> ask(of, call, IndexRequest.Kind.SEARCH))
                 .docs("1.0.0", "O(N), N matches", "Searches an index.", "index query [option ...]");
-        add("ft.aggregate", -3, (of, call) -> ask(of, call, SearchRequest.Kind.AGGREGATE))
+        add("ft.aggregate", -3, (of, call) -> ask(of, call, IndexRequest.Kind.AGGREGATE))
                 .docs(
                         "1.1.0",
                         "O(N), N matches",
                         "Groups, sorts and transforms the matches of a query.",
                         "index query [step ...]");
-        add("ft.tagvals", 3, (of, call) -> ask(of, call, SearchRequest.Kind.TAGVALS))
+        add("ft.tagvals", 3, (of, call) -> ask(of, call, IndexRequest.Kind.TAGVALS))
                 .docs("1.0.0", "O(N), N tags", "Lists the tags of a field.", "index field");
-        add("ft.info", 2, (of, call) -> ask(of, call, SearchRequest.Kind.INFO))
+        add("ft.info", 2, (of, call) -> ask(of, call, IndexRequest.Kind.INFO))
                 .docs("1.0.0", "O(1)", "Describes an index.", "index");
         add("ft.cursor", -4, SearchCommands::cursor)
                 .docs(
@@ -131,8 +131,8 @@ public final class SearchCommands {
         }
     }
 
-    private static CompletableFuture<byte[]> ask(SearchContext context, Call call, SearchRequest.Kind kind) {
-        SearchRequest request = new SearchRequest(
+    private static CompletableFuture<byte[]> ask(SearchContext context, Call call, IndexRequest.Kind kind) {
+        IndexRequest request = new IndexRequest(
                 kind,
                 SearchContext.name(call, 1),
                 SearchContext.words(call, 2),

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A request to one index. It is parsed once, by the first query thread that needs it. Safe for concurrent use. */
 final class ParsedRequest {
-    final SearchRequest request;
+    final IndexRequest request;
     final SearchIndex index;
     private final Cursors cursors;
     private volatile @Nullable Inquiry parsed;
 
-    ParsedRequest(SearchRequest request, SearchIndex index, Cursors cursors) {
+    ParsedRequest(IndexRequest request, SearchIndex index, Cursors cursors) {
         this.request = request;
         this.index = index;
         this.cursors = cursors;

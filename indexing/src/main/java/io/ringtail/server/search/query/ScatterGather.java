@@ -38,7 +38,7 @@ final class ScatterGather {
 
     private final Searches searches;
     private final ClusterNode node;
-    private final SearchRequest request;
+    private final IndexRequest request;
     private final IndexEntry named;
     private final CompletableFuture<byte[]> reply;
     private final long startNanos;
@@ -57,7 +57,7 @@ final class ScatterGather {
     private int pauses;
     private int awaited;
 
-    ScatterGather(Searches searches, SearchRequest request, IndexEntry named, CompletableFuture<byte[]> reply) {
+    ScatterGather(Searches searches, IndexRequest request, IndexEntry named, CompletableFuture<byte[]> reply) {
         this.named = named;
         this.searches = searches;
         this.request = request;

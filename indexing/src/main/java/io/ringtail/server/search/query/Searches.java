@@ -44,7 +44,7 @@ public final class Searches {
     }
 
     /** @param index that the request names, and that its user may read */
-    public CompletableFuture<byte[]> run(SearchRequest request, SearchIndex index) {
+    public CompletableFuture<byte[]> run(IndexRequest request, SearchIndex index) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         links.loop().execute(() -> new ScatterGather(this, request, index.entry(), reply).beginRound());
         return reply.whenComplete((_, failure) -> {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param mayBeUnfinished whether an index that is still being built may answer, if the request allows that
  */
-record Share(SearchRequest request, long indexId, long epoch, BitSet partitions, boolean mayBeUnfinished) {
+record Share(IndexRequest request, long indexId, long epoch, BitSet partitions, boolean mayBeUnfinished) {
     private static final int TEXT_BYTES_MAX = 1 << 20;
 
     /** What the replica says. */
@@ -61,7 +61,7 @@ record Share(SearchRequest request, long indexId, long epoch, BitSet partitions,
         long indexId = in.readLong();
         long epoch = in.readLong();
         boolean mayBeUnfinished = in.readBoolean();
-        SearchRequest.Kind kind = SearchRequest.Kind.values()[in.readVarint(SearchRequest.Kind.values().length - 1)];
+        IndexRequest.Kind kind = IndexRequest.Kind.values()[in.readVarint(IndexRequest.Kind.values().length - 1)];
         ConsistencyLevel level = level(in.readText(TEXT_BYTES_MAX));
         BitSet partitions = readPartitions(in);
         List<byte[]> words = new ArrayList<>();
@@ -69,7 +69,7 @@ record Share(SearchRequest request, long indexId, long epoch, BitSet partitions,
             words.add(in.readBytes(in.remaining()));
         }
         in.finish();
-        return new Share(new SearchRequest(kind, "", words, level, 2), indexId, epoch, partitions, mayBeUnfinished);
+        return new Share(new IndexRequest(kind, "", words, level, 2), indexId, epoch, partitions, mayBeUnfinished);
     }
 
     private static @Nullable ConsistencyLevel level(String name) {

@@ -74,9 +74,9 @@ public final class SharesHere {
         }
         int rescans = index.rescans();
         BitSet unscanned = index.unscannedOf(share.partitions());
-        SearchRequest.Kind kind = share.request().kind();
+        IndexRequest.Kind kind = share.request().kind();
         boolean isLenient = share.mayBeUnfinished()
-                && (kind == SearchRequest.Kind.INFO || (kind != SearchRequest.Kind.KEYS && index.isInFirstScan()));
+                && (kind == IndexRequest.Kind.INFO || (kind != IndexRequest.Kind.KEYS && index.isInFirstScan()));
         double indexedShare =
                 1 - (double) unscanned.cardinality() / share.partitions().cardinality();
         if (!unscanned.isEmpty() && !isLenient) {
@@ -104,7 +104,7 @@ public final class SharesHere {
             return;
         }
         // An unfinished index lacks only older keys. FT.INFO tells the progress even while replicas compare their data.
-        boolean needsProof = work.indexedShare == 1 || share.request().kind() != SearchRequest.Kind.INFO;
+        boolean needsProof = work.indexedShare == 1 || share.request().kind() != IndexRequest.Kind.INFO;
         FollowedLists.Need need = new FollowedLists.Need(
                 share.indexId(),
                 work.placement,

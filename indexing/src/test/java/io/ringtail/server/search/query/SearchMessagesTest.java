@@ -27,7 +27,7 @@ class SearchMessagesTest {
         for (ConsistencyLevel level :
                 new ConsistencyLevel[] {null, ConsistencyLevel.QUORUM, ConsistencyLevel.of("2")}) {
             Share share = new Share(
-                    new SearchRequest(SearchRequest.Kind.AGGREGATE, "", words, level, 2), 3, 4, PARTITIONS, true);
+                    new IndexRequest(IndexRequest.Kind.AGGREGATE, "", words, level, 2), 3, 4, PARTITIONS, true);
             byte[] bytes = encode(share::write);
 
             assertThat(Share.read(readerOf(bytes))).usingRecursiveComparison().isEqualTo(share);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param words behind the name
  * @param level of the connection; null is that of the keyspaces
  */
-public record SearchRequest(
+public record IndexRequest(
         Kind kind,
         String name,
         List<byte[]> words,
