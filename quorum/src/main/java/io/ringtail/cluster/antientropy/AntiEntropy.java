@@ -352,11 +352,12 @@ public final class AntiEntropy {
         int share = replication.isPerDatacenter()
                 ? KeyClasses.ofDatacenters(KeyClasses.byDatacenter(ring).indexOf(replication))
                 : KeyClasses.ofFactor(replication.count());
-        List<RepairJobs.Job> jobs = partitions.stream()
-                .mapToObj(partition -> new RepairJobs.Job(memberId, share, List.of(partition)))
-                .toList();
+        // A search waits for this, and one job takes the fewest round trips.
+        List<RepairJobs.Job> jobs = partitions.isEmpty()
+                ? List.of()
+                : List.of(new RepairJobs.Job(memberId, share, partitions.stream().boxed().toList()));
         RepairListener listener = report -> told.accept(report.isWhole());
-        RepairRound round = new RepairRound(begun, ring, RepairJobs.joined(jobs), 0, listener).skipping(equalSlots);
+        RepairRound round = new RepairRound(begun, ring, jobs, 0, listener).skipping(equalSlots);
         begun.loop().execute(round::next);
     }
 
