@@ -31,8 +31,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server does besides answering clients: search, reports, eviction, orphans, checkpoints, health, the console, metrics and the Sentinel. Only
- * wires them. Called by the thread that starts the server, in the order of the methods.
+ * What a server does besides answering clients: search, reports, eviction, orphans, checkpoints, health, the console,
+ * metrics and the Sentinel. Only wires them. Called by the thread that starts the server, in the order of the methods.
  */
 final class Upkeep {
     /** What exists only if the data are those of a node. */

@@ -232,7 +232,8 @@ class ArchitectureTest {
             Map.entry(
                     "cluster.antientropy",
                     List.of("engine", "engine.record", "engine.sstable", "cluster.flaw", "cluster.message", "cluster.replica",
-                            "cluster.ring", "cluster.settle", "cluster.topology", "cluster.transport", "engine.changes")),
+                            "cluster.ring", "cluster.settle", "cluster.topology", "cluster.transport",
+                                    "engine.changes")),
             Map.entry(
                     "cluster.transfer",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.gossip", "cluster.hint", "cluster.membership", "cluster.message",

@@ -50,8 +50,8 @@ public enum CommandFlag {
     /** May take long, so a worker runs it, never an event loop. */
     WORKER,
     /**
-     * Is answered by other threads or nodes, through {@code CurrentJob.await}. It follows all earlier jobs of its client,
-     * and in a transaction the commit.
+     * Is answered by other threads or nodes, through {@code CurrentJob.await}. It follows all earlier jobs of its
+     * client, and in a transaction the commit.
      */
     AWAITS,
     /** May read or write so many elements that it runs in the background, for longer than any timeout. */

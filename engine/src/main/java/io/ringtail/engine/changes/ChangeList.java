@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Lists which records of a store change under the watched prefixes, whoever changes them. A reader takes the names, and
  * reads what the store has now. So a name may come twice, but none is lost without a broken position.
  *
- * <p>A writer only copies the name into the buffer of its stripe. Readers and the flusher write the buffers out. The list
- * costs no sync for a write, because the commit log has the name too:
+ * <p>A writer only copies the name into the buffer of its stripe. Readers and the flusher write the buffers out. The
+ * list costs no sync for a write, because the commit log has the name too:
  *
  * <ol>
  *   <li>Each frame says up to which position it covers the commit log.
@@ -141,7 +141,9 @@ public final class ChangeList {
 
     // ---- readers
 
-    /** Lists other prefixes from now on, also after a restart. Without any, the files go. Does not wait for the disk. */
+    /**
+     * Lists other prefixes from now on, also after a restart. Without any, the files go. Does not wait for the disk.
+     */
     public void watch(WatchedPrefixes prefixes) {
         if (!prefixes.isEmpty() || !watched.isEmpty()) {
             writeLock.runLocked(() -> {

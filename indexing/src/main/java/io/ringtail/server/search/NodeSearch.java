@@ -38,7 +38,8 @@ public final class NodeSearch {
     /**
      * What a server or a simulation provides.
      *
-     * @param indexer null if Lucene is missing. The node then still lists its changes, and has others answer its clients
+     * @param indexer null if Lucene is missing. The node then still lists its changes, and has others answer its
+     *     clients
      * @param queries runs tasks that may take long, and may refuse them
      * @param positions keeps how far the change lists of other replicas are read
      */

@@ -19,7 +19,8 @@ public record RegisterState(
         if ((accepted == null) != acceptedBallot.equals(Ballot.NONE) || promised.isBefore(acceptedBallot)) {
             throw new IllegalArgumentException("accepted in " + acceptedBallot + ", promised " + promised);
         }
-        if (accepted != null && (accepted.revision() != decided.revision() + 1 || accepted.clusterId() != decided.clusterId())) {
+        if (accepted != null
+                && (accepted.revision() != decided.revision() + 1 || accepted.clusterId() != decided.clusterId())) {
             throw new IllegalArgumentException("accepted " + accepted + " after " + decided);
         }
     }

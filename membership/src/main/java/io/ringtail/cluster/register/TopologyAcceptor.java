@@ -101,7 +101,8 @@ public final class TopologyAcceptor {
             save(state.withPromise(ballot, isFrozen));
         }
         return new Vote(
-                Vote.Status.GRANTED, revision, ballot, state.acceptedBallot(), state.accepted(), isEmpty, isFrozen, null);
+                Vote.Status.GRANTED, revision, ballot, state.acceptedBallot(), state.accepted(), isEmpty, isFrozen,
+                null);
     }
 
     /**

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   behind a replication factor: changes (1) · [ replication factor · ends the keyspace (1) ]
  *   keyspace  = … · maxmemory (8) · policy (1)
  *   at the end: recounts (1)
- *   in version 13, which is written while only owners vote, more than 256 partitions move, or there is a catalog, all of the above, and:
+ *   in version 13, which is written while only owners vote, more than 256 partitions move, or there is a catalog, all
+ * of the above, and:
  *   at the end: flags (1): 1 if only owners vote, 2 if a catalog follows · [ catalog ]
  * </pre>
  *

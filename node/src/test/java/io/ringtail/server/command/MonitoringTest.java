@@ -133,7 +133,8 @@ class MonitoringTest {
 
     @Test
     void onlyTheStatusNamesAnIndexAndCountsItsDocuments() throws IOException {
-        RespSocket user = clients.open(cluster.port(1), "SELECT 3", "HSET doc:1 n 1", "HSET doc:2 n 2", "HSET doc:3 n x",
+        RespSocket user = clients.open(cluster.port(1),
+                "SELECT 3", "HSET doc:1 n 1", "HSET doc:2 n 2", "HSET doc:3 n x",
                 "FT.CREATE <b>\u001b\n PREFIX 1 doc: SCHEMA n NUMERIC");
         Awaitility.await().pollInSameThread().atMost(Patience.LIMIT).untilAsserted(() ->
                 assertThat(screen()).containsPattern("<b>\\\\x1b\\\\x0a +3 +100 % +2 +1 +\\d"));

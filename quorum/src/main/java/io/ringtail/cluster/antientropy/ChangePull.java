@@ -31,8 +31,8 @@ public final class ChangePull {
     private static final int CALL_TIMEOUT_MILLIS = 5_000;
 
     /**
-     * A missing record is mostly in a proposal that is on its way here. Merging it first would take its slot out of sync,
-     * so the pull waits for it a little; and longer while no search waits.
+     * A missing record is mostly in a proposal that is on its way here. Merging it first would take its slot out of
+     * sync, so the pull waits for it a little; and longer while no search waits.
      */
     private static final int URGENT_PATIENCE_MILLIS = 2 * Transport.UNHURRIED_MILLIS;
 

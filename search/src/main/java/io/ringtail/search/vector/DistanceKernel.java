@@ -1,8 +1,8 @@
 package io.ringtail.search.vector;
 
 /**
- * Computes distances between decoded vectors of one size, in loops that the JIT compiler turns into vector instructions.
- * So the incubating Vector API is not needed. Confined to one thread.
+ * Computes distances between decoded vectors of one size, in loops that the JIT compiler turns into vector
+ * instructions. So the incubating Vector API is not needed. Confined to one thread.
  *
  * <p>The loops look odd for two reasons. Measure before you change them: a plain loop takes several times as long.
  *
@@ -24,7 +24,9 @@ final class DistanceKernel {
 
     private final DistanceMetric metric;
 
-    /** An even number. It is 0 for short vectors, or the compiler would learn that the loops are not worth vectorizing. */
+    /**
+     * An even number. It is 0 for short vectors, or the compiler would learn that the loops are not worth vectorizing.
+     */
     private final int elementsInLanes;
 
     /** The first {@link #LANES} places stay 0. */

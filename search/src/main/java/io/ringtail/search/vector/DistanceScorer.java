@@ -51,8 +51,8 @@ final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateab
 
     /**
      * Lucene drops a link if another neighbor is at least as near to the link's end. So a vector that has a copy would
-     * keep only the link to its copy, and searches would get stuck among copies. Noise in the last bits of a score makes
-     * copies differ. It depends only on the pair of vectors, in either order.
+     * keep only the link to its copy, and searches would get stuck among copies. Noise in the last bits of a score
+     * makes copies differ. It depends only on the pair of vectors, in either order.
      */
     private float breakTies(float score, int ordinal) {
         long pair = (long) Math.min(ordinal, targetOrdinal) << Integer.SIZE | Math.max(ordinal, targetOrdinal);

@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the merges of an index that has HNSW fields. Inserting a vector into a graph costs a hundred times as much as
- * copying it, and a query pays for each graph. Lucene's policies merge segments of equal size, and so insert each vector
- * again on every tier. This policy lets graphs grow instead, because a merge keeps the largest graph among its inputs.
+ * copying it, and a query pays for each graph. Lucene's policies merge segments of equal size, and so insert each
+ * vector again on every tier. This policy lets graphs grow instead, because a merge keeps the largest graph among its
+ * inputs.
  *
  * <ol>
  *   <li>A <i>graph merge</i> takes the segments that have no graph yet, and the graphs that are not much larger than
  *       these together. At rest it also takes far larger graphs.
- *   <li>Only one graph merge is planned at a time. What arrives meanwhile goes into the next one. So a bulk load inserts
+ *   <li>Only one graph merge is planned at a time. What arrives meanwhile goes into the next one. So a bulk load
+ * inserts
  *       most vectors once, into a segment of the final size.
  *   <li>No merge has more than {@code docsMax} live documents, because its graph is built on the heap.
  *   <li>Small segments are merged with their neighbors, into segments that are still too small for a graph.

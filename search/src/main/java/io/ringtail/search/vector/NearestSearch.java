@@ -30,7 +30,9 @@ final class NearestSearch {
     private final @Nullable Weight filter;
     private final Allowance allowance;
 
-    /** The farthest is on top. Of two documents at the same distance, the one with the higher number counts as farther. */
+    /**
+     * The farthest is on top. Of two documents at the same distance, the one with the higher number counts as farther.
+     */
     private final NeighborQueue nearest;
 
     NearestSearch(int k, int beamWidth, @Nullable Weight filter, Allowance allowance) {

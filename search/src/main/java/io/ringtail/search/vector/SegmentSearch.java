@@ -92,9 +92,9 @@ final class SegmentSearch {
     }
 
     /**
-     * Finds {@code beamWidth} near documents along the graph, the nearest first. Returns null if the caller must compare
-     * all accepted vectors instead. That happens if they lie so far from the query that the search has made {@code
-     * visitsMax} comparisons, or if the graph does not lead to enough of them, as among many equal vectors.
+     * Finds {@code beamWidth} near documents along the graph, the nearest first. Returns null if the caller must
+     * compare all accepted vectors instead. That happens if they lie so far from the query that the search has made
+     * {@code visitsMax} comparisons, or if the graph does not lead to enough of them, as among many equal vectors.
      *
      * @param accepted null accepts all documents
      */

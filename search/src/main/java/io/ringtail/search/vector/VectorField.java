@@ -36,8 +36,9 @@ public record VectorField(String name, VectorOptions options) {
     }
 
     /**
-     * Finds the k nearest documents that match a filter, the nearest first. Ties go by the number of the document. There
-     * are fewer than k only if fewer documents match and have a vector. The result stays counted in the allowance.
+     * Finds the k nearest documents that match a filter, the nearest first. Ties go by the number of the document.
+     * There are fewer than k only if fewer documents match and have a vector. The result stays counted in the
+     * allowance.
      */
     public List<Neighbor> nearest(
             IndexSearcher searcher, float[] query, int k, int efRuntime, @Nullable Query filter, Allowance allowance)
@@ -60,7 +61,9 @@ public record VectorField(String name, VectorOptions options) {
         return nearest.finish();
     }
 
-    /** A query for the documents up to a distance, inclusive. It adds nothing to scores, and serves only one request. */
+    /**
+     * A query for the documents up to a distance, inclusive. It adds nothing to scores, and serves only one request.
+     */
     public Query within(float[] query, double radius, double epsilon, Allowance allowance) {
         return new VectorRangeQuery(name, options.metric(), query, radius, epsilon, allowance);
     }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Matches the documents whose vector lies within a radius of a query vector, with the score 0. In a graph it widens the
- * beam until the beam reaches beyond the radius. If the range is too wide for that, or other clauses leave few documents,
- * it tests each document that it is asked about.
+ * beam until the beam reaches beyond the radius. If the range is too wide for that, or other clauses leave few
+ * documents, it tests each document that it is asked about.
  *
  * <p>Confined to the thread of the request, whose allowance it holds. So it equals only itself, and is never cached.
  */

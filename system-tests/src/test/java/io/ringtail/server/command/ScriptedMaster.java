@@ -13,12 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Plays a Redis with modules for an import: a snapshot, logged commands and fixed replies. A thread serves each link. */
+/**
+ * Plays a Redis with modules for an import: a snapshot, logged commands and fixed replies. A thread serves each link.
+ */
 final class ScriptedMaster implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final Map<String, String> answers = new HashMap<>();
 
-    /** @param replies by the words of their requests. A text that begins with a plus, minus or colon is a line of RESP */
+    /**
+     * @param replies by the words of their requests. A text that begins with a plus, minus or colon is a line of RESP
+     */
     ScriptedMaster(byte[] snapshot, List<String> logged, Map<String, Object> replies) throws IOException {
         String stream = logged.stream().map(line -> resp(words(line))).collect(Collectors.joining());
         replies.forEach((request, reply) -> answers.put(request, resp(reply)));

@@ -29,7 +29,8 @@ final class StartMessagesTest {
     @Test
     void luceneAddsNothingToTheOutput(@TempDir Path directory) throws IOException {
         try (ServerProcess server = ServerProcess.start(directory, "--memory-limit", "64mb", "--warm-up-max", "0");
-                BlockingClient client = new BlockingClient(new Socket(InetAddress.getLoopbackAddress(), server.port()), Patience.MILLIS)) {
+                BlockingClient client = new BlockingClient(
+                        new Socket(InetAddress.getLoopbackAddress(), server.port()), Patience.MILLIS)) {
             client.text("FT.CREATE index SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2".split(" "));
             client.call("HSET", "doc", "v", "1234");
             assertThat(client.call("FT.SEARCH", "index", "*", "NOCONTENT").toString()).contains("doc");

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the rest of the server knows of search: which writes wait for the indexer, and figures. Safe for concurrent use. */
+/**
+ * What the rest of the server knows of search: which writes wait for the indexer, and figures. Safe for concurrent use.
+ */
 public final class Indexing {
     /**
      * One index at this node.

@@ -17,7 +17,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Works out the {@link IndexPlacement} of indexes, and keeps the groups of the present ring. Safe for concurrent use. */
+/**
+ * Works out the {@link IndexPlacement} of indexes, and keeps the groups of the present ring. Safe for concurrent use.
+ */
 public final class Placements {
     public static final String MIXED =
             "ERR the prefixes of an index must lie in keyspaces that have the same replication factor";

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one command does to the list of indexes of one database. Texts of errors are those that programs compare. Confined
- * to one attempt of the proposer.
+ * What one command does to the list of indexes of one database. Texts of errors are those that programs compare.
+ * Confined to one attempt of the proposer.
  */
 final class CatalogEdit {
     private final List<IndexEntry> entries;

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Deletes the keys of an index for {@code FT.DROPINDEX DD}: searches for some, deletes them, and searches again. It ends
- * after as many keys as the first search has counted, so busy writers cannot keep it going. Used by one thread at a time.
+ * Deletes the keys of an index for {@code FT.DROPINDEX DD}: searches for some, deletes them, and searches again. It
+ * ends after as many keys as the first search has counted, so busy writers cannot keep it going. Used by one thread at
+ * a time.
  */
 final class DocumentDeletion {
     private static final int KEYS_AT_ONCE = 256;

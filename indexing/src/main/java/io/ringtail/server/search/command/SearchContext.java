@@ -38,7 +38,10 @@ public record SearchContext(
         return IntStream.range(first, call.count()).mapToObj(call::bytes).toList();
     }
 
-    /** The index that an argument names. The user must be allowed to read all its keys, since even a total tells of them. */
+    /**
+     * The index that an argument names. The user must be allowed to read all its keys, since even a total tells of
+     * them.
+     */
     SearchIndex require(Call call, int argument, Supplier<SearchException> unknown) {
         SearchIndex index = indexes.find(call.database(), name(call, argument));
         if (index == null) {

@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  * read to the end and refresh the index. Searches that wait together share that. Only when the indexer falls behind are
  * writes under its prefixes held back.
  *
- * <p>It works in short steps, one at a time, on its executor. After a failure it closes all indexes, and begins again at
- * the last commit. The public methods are safe for concurrent use.
+ * <p>It works in short steps, one at a time, on its executor. After a failure it closes all indexes, and begins again
+ * at the last commit. The public methods are safe for concurrent use.
  */
 public final class Indexer {
     private static final Logger LOG = LoggerFactory.getLogger(Indexer.class);

@@ -41,7 +41,9 @@ public final class OpenIndex {
     private final LocalIndex local;
     private final ClusterNode node;
 
-    /** The partitions in which it has a document for each key, as far as the change list is read. Replaced, not changed. */
+    /**
+     * The partitions in which it has a document for each key, as far as the change list is read. Replaced, not changed.
+     */
     private volatile BitSet scanned;
 
     /** How often all partitions have become unscanned. */

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and closes this node's indexes as the catalog and the ring change. The {@link Indexer} changes it. Any thread may
- * call the public methods.
+ * Opens and closes this node's indexes as the catalog and the ring change. The {@link Indexer} changes it. Any thread
+ * may call the public methods.
  */
 public final class OpenIndexes {
     private final ClusterNode node;

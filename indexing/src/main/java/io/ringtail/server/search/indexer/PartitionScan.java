@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes some indexes equal to the store in one partition, a few keys at a time. It updates the document of each key, and
- * then deletes the documents whose keys are gone. The change list names what changes meanwhile. Confined to the
+ * Makes some indexes equal to the store in one partition, a few keys at a time. It updates the document of each key,
+ * and then deletes the documents whose keys are gone. The change list names what changes meanwhile. Confined to the
  * indexer.
  */
 final class PartitionScan {

@@ -33,7 +33,9 @@ final class ScatterGather {
     private static final long PATIENCE_NANOS = 5_000_000_000L;
     private static final int PAUSE_MILLIS_MAX = 50;
 
-    /** Programs create an index and search at once. For so long they wait for it, and get no answer from a part of it. */
+    /**
+     * Programs create an index and search at once. For so long they wait for it, and get no answer from a part of it.
+     */
     private static final long YOUNG_MILLIS = 5_000;
 
     private final Searches searches;

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * loop.
  *
  * <p>A leader could not answer, because it may lack acknowledged writes. Two replicas could not, because their counts
- * and groups cannot be merged. So one replica makes sure that it has all that a read quorum has: it reads their lists to
- * the end, and fetches what it lacks. It asks all replicas and goes on with the first quorum, so a dead one delays
+ * and groups cannot be merged. So one replica makes sure that it has all that a read quorum has: it reads their lists
+ * to the end, and fetches what it lacks. It asks all replicas and goes on with the first quorum, so a dead one delays
  * nothing. Searches that wait together share their messages.
  *
  * <p>The lists are also read once a second, so that the positions are recent when a replica dies.

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Runs the repairs that prove partitions of a {@link FollowedList}, and forgets what a new ring or catalog has disproved.
- * Confined to the loop of {@link FollowedLists}.
+ * Runs the repairs that prove partitions of a {@link FollowedList}, and forgets what a new ring or catalog has
+ * disproved. Confined to the loop of {@link FollowedLists}.
  */
 final class PartitionProofs {
     /** A failed repair loses the proof of no more partitions. */

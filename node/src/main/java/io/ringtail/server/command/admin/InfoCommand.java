@@ -468,7 +468,8 @@ final class InfoCommand {
             return;
         }
         lines.add("search_indexes_building", indexes.stream().filter(index -> index.indexedShare() < 1).count())
-                .add("search_built_percent", indexes.stream().mapToInt(Indexing.Index::builtPercent).min().orElseThrow())
+                .add("search_built_percent",
+                        indexes.stream().mapToInt(Indexing.Index::builtPercent).min().orElseThrow())
                 .add("search_disk_bytes", figures.diskBytes())
                 .add("search_indexer_stopped", figures.failure() == null ? 0 : 1)
                 .add("search_indexer_lag_millis", figures.lagMillis())
