@@ -5,6 +5,7 @@ import io.ringtail.search.vector.VectorOptions;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import org.apache.lucene.index.FilterLeafReader;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.SegmentReader;
@@ -15,7 +16,7 @@ import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of an index as one refresh has shown them. Its files stay open while the index or a search holds a
+ * The documents of an index as they were shown at one time. Its files stay open while the index or a search holds a
  * reference. Safe for concurrent use.
  */
 public final class IndexSnapshot {
@@ -23,6 +24,7 @@ public final class IndexSnapshot {
     private final IndexSearcher searcher;
     private final SlotDocuments slots;
     private final long diskBytes;
+    private final int segmentCount;
     private final long vectorsOutsideGraphs;
     private volatile boolean isVerified;
 
@@ -34,9 +36,13 @@ public final class IndexSnapshot {
         // Lucene's cache is static, so the nodes in one process would share it, and no budget would count it.
         searcher.setQueryCache(null);
         long bytes = 0;
+        int segments = 0;
         for (LeafReaderContext segment : reader.leaves()) {
-            bytes += bytesOf(segment);
+            long ofSegment = bytesOf(segment);
+            bytes += ofSegment;
+            segments += ofSegment > 0 ? 1 : 0;
         }
+        segmentCount = segments;
         diskBytes = bytes;
         long vectors = 0;
         for (VectorField field : vectorFields) {
@@ -46,8 +52,11 @@ public final class IndexSnapshot {
         vectorsOutsideGraphs = vectors;
     }
 
+    /** 0 for one of the {@link RecentDocuments}. */
     static long bytesOf(LeafReaderContext segment) throws IOException {
-        return ((SegmentReader) segment.reader()).getSegmentInfo().sizeInBytes();
+        return FilterLeafReader.unwrap(segment.reader()) instanceof SegmentReader files
+                ? files.getSegmentInfo().sizeInBytes()
+                : 0;
     }
 
     public IndexSearcher searcher() {
@@ -79,12 +88,7 @@ public final class IndexSnapshot {
     }
 
     IndexStatistics statistics(long failures) {
-        return new IndexStatistics(
-                reader.numDocs(),
-                failures,
-                diskBytes,
-                searcher.getLeafContexts().size(),
-                vectorsOutsideGraphs);
+        return new IndexStatistics(reader.numDocs(), failures, diskBytes, segmentCount, vectorsOutsideGraphs);
     }
 
     /** Throws a CorruptIndexException if damaged files explain a failure. The files are read at most once. */

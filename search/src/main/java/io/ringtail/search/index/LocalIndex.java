@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * One Lucene index, with one document for each key that belongs to it. {@link IndexHome} opens it.
  *
  * <p>One thread at a time, the indexer, changes all indexes of a home. Any number of threads search meanwhile, and see
- * the last refresh. The index also refreshes by itself when its buffer must be emptied. No thread may be interrupted.
+ * what was last shown. The index also refreshes by itself when its buffer must be emptied. No thread may be interrupted.
  *
  * <p>An IOException of the indexer, also for a merge that has failed, means: close the index and open it again. If
  * {@link #isDamage} holds for an exception of any thread, the files must be deleted in between.
@@ -69,6 +69,7 @@ public final class LocalIndex implements Closeable {
     // Confined to the indexer.
     private final LazyWriter writer;
     private final DocumentDirectory documents;
+    private RecentDocuments recent;
     private boolean hasUncommittedFailures;
     private @Nullable IOException spillFailure;
     private int rests;
@@ -91,6 +92,7 @@ public final class LocalIndex implements Closeable {
         discarded = commit.discarded();
         writer = new LazyWriter(directory, vectorFields, resources);
         documents = new DocumentDirectory(commit.reader());
+        recent = new RecentDocuments(mapper, commit.reader());
         snapshot = new IndexSnapshot(commit.reader(), slots, vectorFields);
         committed = commit.data().entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(NOTE_PREFIX))
@@ -169,11 +171,29 @@ public final class LocalIndex implements Closeable {
         return asIndexer(() -> documents.idsFrom(id == null ? new byte[0] : successor(id), countMax));
     }
 
+    /** Shows all updates to searches. A few cost far less than a refresh, and slow searches a little until the next. */
+    public void show() throws IOException {
+        if (recent.isOverrun()) {
+            refresh();
+        } else if (recent.hasUnshown()) {
+            asIndexer(() -> {
+                replaceSnapshot(recent.show());
+                resizeBuffer();
+                return this;
+            });
+        }
+    }
+
+    /** Whether searches see updates that no refresh has shown yet. */
+    public boolean showsRecent() {
+        return !(snapshot.reader() instanceof DirectoryReader);
+    }
+
     /** Shows all updates and finished merges to searches. Next to free if there were none. */
     public void refresh() throws IOException {
         asIndexer(() -> {
             if (writer.takeHasMerged() || documents.hasChanges()) {
-                show(DirectoryReader.open(writer.get()));
+                advance(DirectoryReader.open(writer.get()));
             }
             return this;
         });
@@ -193,7 +213,7 @@ public final class LocalIndex implements Closeable {
             rests = writer.isIdle() ? rests + 1 : 0;
             if (rests == RESTS_BEFORE_CLOSING) {
                 // The writer's reader still holds the copies of small files on the heap.
-                show(DirectoryReader.open(directory));
+                advance(DirectoryReader.open(directory));
                 writer.close();
             }
             return this;
@@ -225,7 +245,7 @@ public final class LocalIndex implements Closeable {
         return committed;
     }
 
-    /** As of the last refresh. Any thread may ask; it does not touch the disk. */
+    /** Of what was last shown. Any thread may ask; it does not touch the disk. */
     public IndexStatistics statistics() {
         return snapshot.statistics(failures.countIn(null));
     }
@@ -235,7 +255,7 @@ public final class LocalIndex implements Closeable {
         return failures;
     }
 
-    /** Runs a search on the last refresh. Any thread may call it. */
+    /** Runs a search on what was last shown. Any thread may call it. */
     public <T> T read(Reading<T> reading) throws IOException {
         IndexSnapshot held = acquire();
         try {
@@ -292,6 +312,7 @@ public final class LocalIndex implements Closeable {
         if (fields != null) {
             // Without a term Lucene only adds, and need not look for the id in every segment again.
             writer.get().updateDocument(old == null ? null : idTerm(id), fields);
+            recent.note(id, content);
             changed(id, new DocumentDirectory.Entry(fingerprint, content.expiryMillis()));
         } else if (old != null) {
             delete(id);
@@ -300,6 +321,7 @@ public final class LocalIndex implements Closeable {
 
     private void delete(byte[] id) throws IOException {
         writer.get().deleteDocuments(idTerm(id));
+        recent.note(id, null);
         changed(id, null);
     }
 
@@ -320,7 +342,13 @@ public final class LocalIndex implements Closeable {
     private void changed(byte[] id, DocumentDirectory.@Nullable Entry entry) throws IOException {
         rests = 0;
         documents.put(id, entry);
-        budget.resize(buffer, BUFFER_OVERHEAD_BYTES + writer.get().ramBytesUsed() + documents.changeBytes());
+        resizeBuffer();
+    }
+
+    private void resizeBuffer() throws IOException {
+        budget.resize(
+                buffer,
+                BUFFER_OVERHEAD_BYTES + writer.get().ramBytesUsed() + documents.changeBytes() + recent.heapBytes());
     }
 
     private void spill() {
@@ -331,16 +359,21 @@ public final class LocalIndex implements Closeable {
         }
     }
 
-    private void show(IndexReader refreshed) throws IOException {
+    private void advance(IndexReader refreshed) throws IOException {
+        replaceSnapshot(refreshed);
+        documents.advance(refreshed);
+        recent = new RecentDocuments(mapper, refreshed);
+        budget.release(buffer);
+    }
+
+    private void replaceSnapshot(IndexReader reader) throws IOException {
         IndexSnapshot old = snapshot;
         try {
-            snapshot = new IndexSnapshot(refreshed, slots, vectorFields);
+            snapshot = new IndexSnapshot(reader, slots, vectorFields);
         } catch (IOException | RuntimeException e) {
-            IOUtils.closeWhileSuppressingExceptions(e, refreshed);
+            IOUtils.closeWhileSuppressingExceptions(e, reader);
             throw e;
         }
-        documents.advance(refreshed);
-        budget.release(buffer);
         old.reader().decRef();
     }
 

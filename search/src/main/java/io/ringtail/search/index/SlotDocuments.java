@@ -63,6 +63,10 @@ final class SlotDocuments {
 
     private Known find(LeafReader segment, BitSet slots) throws IOException {
         IndexReader.CacheHelper core = segment.getCoreCacheHelper();
+        if (core == null) {
+            // This is one of the recent documents.
+            return scan(segment, slots);
+        }
         List<Known> kept = segments.getOrDefault(core.getKey(), List.of());
         for (Known known : kept) {
             if (known.slots().equals(slots)) {

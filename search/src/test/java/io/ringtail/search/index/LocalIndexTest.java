@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.apache.lucene.document.DoubleField;
+import org.apache.lucene.search.Query;
 import org.apache.lucene.util.IOUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -164,6 +165,38 @@ class LocalIndexTest {
             index.refresh();
             assertThat(slots(index.idsAfter(null, 10))).containsExactly(63, 64);
             assertThat(slots(index.idsAfter(id(63), 10))).containsExactly(64);
+        }
+    }
+
+    @Test
+    void aFewChangesAreShownWithoutANewSegment() throws IOException {
+        try (LocalIndex index = IndexHome.inMemory().open("a", DEFINITION)) {
+            for (int slot = 0; slot < 100; slot++) {
+                index.update(id(slot), content("1", NEVER), 0);
+            }
+            index.show();
+            assertThat(index.showsRecent()).as("so many changes are refreshed").isFalse();
+
+            Query ones = DoubleField.newExactQuery("f0", 1);
+            int seenByEarlierSearch = index.read(earlier -> {
+                for (String number : List.of("2", "3")) {
+                    index.update(id(1), content(number, NEVER), 0);
+                    index.update(id(2), null, 0);
+                    index.show();
+                }
+                return earlier.searcher().count(ones);
+            });
+            assertThat(seenByEarlierSearch).isEqualTo(100);
+            assertThat(index.statistics().documents()).isEqualTo(99);
+            assertThat(index.statistics().segments()).isEqualTo(1);
+
+            int seenThroughRefresh = index.read(shown -> {
+                index.retainSlots(new BitSet());
+                index.refresh();
+                return shown.searcher().count(ones);
+            });
+            assertThat(seenThroughRefresh).isEqualTo(98);
+            assertThat(index.showsRecent()).isFalse();
         }
     }
 

@@ -20,6 +20,7 @@ class InquiriesTest {
                 IndexDefinition.parse("idx", SampleCluster.words(schema)), nodes, IndexHome.inMemory());
         shop.hash("pear", "name Pear kind fruit price 3 v f32:3,0");
         shop.hash("apple", "name `apple apple pie` kind fruit,cake price 3 v f32:0.5,0");
+        shop.nodes.getFirst().refresh();
         shop.hash("leek", "name `Leek and apple soup pot` kind green v f32:2,0");
         shop.hash("fig", "name fig kind fruit price 1.50");
         return shop;

@@ -22,6 +22,8 @@ class QueryLanguageTest {
         index.hash(
                 "a", "title `Hello, World` body `the kings are running` tag `Red, dark blue` n 1 at 13.4,52.5 v f32:1");
         index.hash("b", "title hello body `goodbye moon world` tag `a-b@c.d,x|y` exact `Ab;c,d` n 2.5 v f32:2");
+        // So each query meets a segment, and documents on the heap.
+        index.nodes.getFirst().refresh();
         index.hash(
                 "c", "title `goodbye moon` body `` code `running e\\-mail snake_case` tag `` n -inf at `2.35 48.85`");
         index.hash("d", "title `ÄPFEL king` body `one two three four` n -0 v f32:4");

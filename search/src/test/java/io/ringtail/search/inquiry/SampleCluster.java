@@ -210,7 +210,7 @@ final class SampleCluster implements AutoCloseable, ContentSource {
         for (int node = 0; node < nodes.size(); node++) {
             BitSet slots = new BitSet();
             slots.set(node * DocumentId.SLOT_COUNT / nodes.size(), (node + 1) * DocumentId.SLOT_COUNT / nodes.size());
-            nodes.get(node).refresh();
+            nodes.get(node).show();
             answers.add(
                     inquiry.answer(nodes.get(node), new Scope(nodes.size() == 1 ? null : slots, this, allowance, 1)));
         }

@@ -69,6 +69,10 @@ class SearchPropertyTest {
                 for (int i = random.nextInt(30); i > 0; i--) {
                     write(cluster);
                 }
+                // Without a refresh a node shows its latest documents from the heap.
+                if (random.nextInt(3) == 0) {
+                    cluster.nodes.get(random.nextInt(cluster.nodes.size())).refresh();
+                }
                 if (random.nextInt(4) == 0) {
                     cluster.restart(random.nextInt(cluster.nodes.size()));
                 }

@@ -229,12 +229,15 @@ public final class OpenIndex {
 
     /** @param end of the change list, if the indexer has read it so far */
     void show(ChangePage.@Nullable End end) throws IOException {
-        local.refresh();
+        local.show();
         shown = end;
     }
 
     /** Called once a second. */
     void maybeRest() throws IOException {
+        if (local.showsRecent()) {
+            local.refresh();
+        }
         if (idleSeconds < IDLE_SECONDS_MIN) {
             idleSeconds++;
         } else {

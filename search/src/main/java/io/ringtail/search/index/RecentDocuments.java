@@ -1,0 +1,202 @@
+package io.ringtail.search.index;
+
+import io.ringtail.search.content.Content;
+import io.ringtail.search.document.DocumentLayout;
+import io.ringtail.search.document.DocumentMapper;
+import io.ringtail.search.document.UnfitValueException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.lucene.index.FilterLeafReader;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.MultiReader;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.index.memory.MemoryIndex;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows a few changes to searches without a refresh. A refresh writes and opens a segment, which takes milliseconds even
+ * for one document. Here each new document is a reader on the heap, and the segments of the last refresh hide the
+ * documents that are replaced or deleted. The writer has the same changes, so the next refresh takes their place.
+ *
+ * <p>Confined to the indexer. The readers that it makes are safe for concurrent use.
+ */
+final class RecentDocuments {
+    /** Each document is one more reader for every search. */
+    private static final int DOCUMENTS_MAX = 256;
+
+    /** For more changes at once, or for a larger document, a refresh is cheaper. */
+    private static final int UNSHOWN_MAX = 32;
+
+    private static final int CONTENT_BYTES_MAX = 64 << 10;
+
+    /** A {@link MemoryIndex} allocates two blocks of 32 KiB. */
+    private static final int READER_BYTES = 72 << 10;
+
+    private final DocumentMapper mapper;
+    private final IndexReader refreshed;
+    private final List<LeafReader> segments;
+
+    /** In the order of their writes, which decides between equal distances. */
+    private final Map<BytesRef, LeafReader> shown = new LinkedHashMap<>();
+
+    /** An empty content is a deletion. */
+    private final Map<BytesRef, Optional<Content>> unshown = new LinkedHashMap<>();
+
+    private boolean isOverrun;
+    private long heapBytes;
+
+    /** @param refreshed the owner keeps a reference to it, or to a reader that was made here */
+    RecentDocuments(DocumentMapper mapper, IndexReader refreshed) {
+        this.mapper = mapper;
+        this.refreshed = refreshed;
+        segments = new ArrayList<>(
+                refreshed.leaves().stream().map(LeafReaderContext::reader).toList());
+    }
+
+    /** @param content one that has become a document, or null if the document is deleted */
+    void note(byte[] id, @Nullable Content content) {
+        if (isOverrun) {
+            return;
+        }
+        long bytes = content == null
+                ? 0
+                : content.values().stream()
+                        .mapToLong(each -> each.bytes().length)
+                        .sum();
+        BytesRef term = new BytesRef(id);
+        unshown.remove(term);
+        unshown.put(term, Optional.ofNullable(content));
+        heapBytes += bytes;
+        isOverrun = bytes > CONTENT_BYTES_MAX
+                || unshown.size() > UNSHOWN_MAX
+                || shown.size() + unshown.size() > DOCUMENTS_MAX;
+        if (isOverrun) {
+            unshown.clear();
+        }
+    }
+
+    /** Whether only a refresh can show the changes. */
+    boolean isOverrun() {
+        return isOverrun;
+    }
+
+    boolean hasUnshown() {
+        return !unshown.isEmpty();
+    }
+
+    long heapBytes() {
+        return heapBytes + (long) shown.size() * READER_BYTES;
+    }
+
+    /** A reader of the last refresh with all changes since. The caller owns its one reference. */
+    IndexReader show() throws IOException {
+        for (Map.Entry<BytesRef, Optional<Content>> change : unshown.entrySet()) {
+            BytesRef id = change.getKey();
+            if (shown.remove(id) == null) {
+                hide(new Term(DocumentLayout.ID, id));
+            }
+            if (change.getValue().isPresent()) {
+                shown.put(id, readerOf(id.bytes, change.getValue().get()));
+            }
+        }
+        unshown.clear();
+        List<IndexReader> parts = new ArrayList<>(segments);
+        parts.addAll(shown.values());
+        return new Overlay(parts.toArray(IndexReader[]::new), refreshed);
+    }
+
+    private LeafReader readerOf(byte[] id, Content content) {
+        try {
+            // The writer has used up the token streams of the fields that it got.
+            MemoryIndex document = MemoryIndex.fromDocument(
+                    Objects.requireNonNull(mapper.map(id, content, mapper.fingerprint(content))), null);
+            document.freeze();
+            return (LeafReader) document.createSearcher().getIndexReader();
+        } catch (UnfitValueException e) {
+            throw new IllegalStateException("a content has become a document only once", e);
+        }
+    }
+
+    private void hide(Term id) throws IOException {
+        for (int index = 0; index < segments.size(); index++) {
+            LeafReader segment = segments.get(index);
+            Bits live = segment.getLiveDocs();
+            PostingsEnum documents = segment.postings(id, PostingsEnum.NONE);
+            while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                if (live == null || live.get(documents.docID())) {
+                    segments.set(index, new WithoutDocument(segment, documents.docID()));
+                    return;
+                }
+            }
+        }
+    }
+
+    /** A segment with one more deleted document. Immutable. */
+    private static final class WithoutDocument extends FilterLeafReader {
+        private final FixedBitSet live;
+        private final int liveCount;
+
+        WithoutDocument(LeafReader segment, int doc) {
+            super(unwrap(segment));
+            live = new FixedBitSet(segment.maxDoc());
+            live.set(0, segment.maxDoc());
+            if (segment.getLiveDocs() instanceof Bits before) {
+                before.applyMask(live, 0);
+            }
+            live.clear(doc);
+            liveCount = segment.numDocs() - 1;
+        }
+
+        @Override
+        public Bits getLiveDocs() {
+            return live;
+        }
+
+        @Override
+        public int numDocs() {
+            return liveCount;
+        }
+
+        @Override
+        public @Nullable CacheHelper getCoreCacheHelper() {
+            return in.getCoreCacheHelper();
+        }
+
+        @Override
+        public @Nullable CacheHelper getReaderCacheHelper() {
+            return null;
+        }
+    }
+
+    /** Keeps the files of the last refresh open while it is in use. */
+    private static final class Overlay extends MultiReader {
+        private final IndexReader refreshed;
+
+        Overlay(IndexReader[] parts, IndexReader refreshed) throws IOException {
+            super(parts, false);
+            this.refreshed = refreshed;
+            refreshed.incRef();
+        }
+
+        @Override
+        protected synchronized void doClose() throws IOException {
+            try {
+                super.doClose();
+            } finally {
+                refreshed.decRef();
+            }
+        }
+    }
+}
