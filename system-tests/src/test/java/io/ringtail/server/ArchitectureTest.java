@@ -389,10 +389,11 @@ class ArchitectureTest {
             Map.entry(
                     "server.search.command",
                     List.of("cluster.execution", "cluster.fetch", "cluster.membership", "cluster.node",
-                            "cluster.replica", "cluster.ring", "cluster.topology", "engine", "protocol",
-                            "protocol.client", "search.content", "search.error", "search.schema", "server.command",
-                            "server.command.json", "server.command.service", "server.job.wiring",
-                            "server.search.catalog", "server.search.query", "server.security", "server.session")),
+                            "cluster.replica", "cluster.ring", "cluster.topology", "cluster.view", "engine",
+                            "engine.record", "protocol", "protocol.client", "search.content", "search.error",
+                            "search.schema", "server.command", "server.command.json", "server.command.service",
+                            "server.job.wiring", "server.search.catalog", "server.search.query", "server.security",
+                            "server.session")),
             Map.entry("cluster.route", List.of("engine.record")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
