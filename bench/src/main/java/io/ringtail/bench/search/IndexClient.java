@@ -40,9 +40,11 @@ public final class IndexClient implements Closeable {
     /** The reply to a search: how many documents match, and the numbers of those that were returned. */
     public record Found(long total, List<Integer> ids) {}
 
-    private interface Attempt { long run() throws IOException; }
+    private interface Attempt {
+        long run() throws IOException;
+    }
 
-private final Socket socket;
+    private final Socket socket;
     private final ByteBuf requests = Unpooled.buffer();
     private final byte[] received = new byte[16 << 10];
     private final ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  */
 record TaggedDocuments(int count) {
     private static final String SCHEMA = "common TAG rare TAG rank NUMERIC";
- private static final int ROWS = 10;
+    private static final int ROWS = 10;
     private static final String BODY = "0123456789".repeat(10);
 
     /** Odd, so that no two documents have the same rank. */
@@ -33,15 +33,17 @@ record TaggedDocuments(int count) {
     /** Loads Ringtail, and waits until each node has indexed all documents and rests. */
     void loadAndRest(SystemUnderTest ringtail, Testbed testbed) throws IOException {
         long startNanos;
-try (IndexClient client = new IndexClient(ringtail.ports()[0])) {
-client.createIndex(SCHEMA + " SORTABLE");
-for (int port : ringtail.ports()) {
-try (IndexClient ofNode = new IndexClient(port)) { ofNode.awaitFirstIndexing(); }
-}
-startNanos = System.nanoTime();
-client.write(0, count, this::insertion);
-}
-for (int port : ringtail.ports()) {
+        try (IndexClient client = new IndexClient(ringtail.ports()[0])) {
+            client.createIndex(SCHEMA + " SORTABLE");
+            for (int port : ringtail.ports()) {
+                try (IndexClient ofNode = new IndexClient(port)) {
+                    ofNode.awaitFirstIndexing();
+                }
+            }
+            startNanos = System.nanoTime();
+            client.write(0, count, this::insertion);
+        }
+        for (int port : ringtail.ports()) {
             try (IndexClient client = new IndexClient(port)) {
                 long total = client.awaitTotal();
                 if (total != count) {
