@@ -22,7 +22,6 @@
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-indexing</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-monitoring</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-memory</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><scope>test</scope></dependency>

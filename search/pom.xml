@@ -17,7 +17,6 @@
     <!-- Optional, so that programs that embed a node get Lucene only if they ask. -->
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-memory</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -20,7 +20,7 @@ final class WithoutLuceneTest {
                 BlockingClient client = new BlockingClient(
                         new Socket(InetAddress.getLoopbackAddress(), ringtail.port()), ANSWER_MILLIS)) {
             assertThat(client.call("FT.CREATE", "index", "SCHEMA", "a", "TEXT").toString())
-                    .contains("lucene-analysis-common and lucene-memory");
+                    .contains("lucene-analysis-common");
             assertThat(client.call("FT.SEARCH", "index", "*").toString()).contains("no such index");
             assertThat(client.call("MODULE", "LIST").toString())
                     .contains("ReJSON")

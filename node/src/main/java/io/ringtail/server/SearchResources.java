@@ -31,12 +31,13 @@ final class SearchResources {
     /** The buffers of all indexes get this part of {@code memory-limit}, and so does the one merge. */
     private static final int MEMORY_SHARE = 16;
 
-    /** Searches wait for the indexer, so it gives way less than merges, for which nobody waits. */
-    private static final int INDEXER_NICE = 5;
-
+    /**
+     * Nobody waits for a merge. The indexer does not give way: searches wait for it, and the query threads that it
+     * starts would inherit its priority.
+     */
     private static final int MERGE_NICE = 10;
 
-    private final ThreadPoolExecutor indexer = pool("search-indexer", 1, new LinkedBlockingQueue<>(), INDEXER_NICE);
+    private final ThreadPoolExecutor indexer = pool("search-indexer", 1, new LinkedBlockingQueue<>(), 0);
     private final ThreadPoolExecutor merges = pool("search-merge", 1, new LinkedBlockingQueue<>(), MERGE_NICE);
     private final ThreadPoolExecutor queries;
     final NodeSearch search;

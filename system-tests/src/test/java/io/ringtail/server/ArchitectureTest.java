@@ -84,6 +84,7 @@ class ArchitectureTest {
             Map.entry("lua.vm", List.of("protocol")),
             Map.entry("search.content", List.of()),
             Map.entry("search.error", List.of()),
+            Map.entry("search.heap", List.of()),
             Map.entry("search.vector", List.of("search.error")),
             Map.entry("search.text", List.of("search.error")),
             Map.entry("search.expression", List.of("search.content", "search.error")),
@@ -104,11 +105,12 @@ class ArchitectureTest {
                     List.of("search.content", "search.expression", "search.schema", "search.text", "search.vector")),
             Map.entry(
                     "search.index",
-                    List.of("search.content", "search.document", "search.error", "search.schema", "search.vector")),
+                    List.of("search.content", "search.document", "search.error", "search.heap", "search.schema",
+                            "search.vector")),
             Map.entry(
                     "search.match",
-                    List.of("search.content", "search.document", "search.error", "search.expression", "search.query",
-                            "search.schema", "search.text", "search.vector")),
+                    List.of("search.content", "search.document", "search.error", "search.expression", "search.heap",
+                            "search.query", "search.schema", "search.text", "search.vector")),
             Map.entry(
                     "search.inquiry",
                     List.of("protocol", "search.aggregate", "search.argument", "search.content", "search.document",

@@ -3,10 +3,8 @@ package io.ringtail.search.index;
 import io.ringtail.search.document.DocumentLayout;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
@@ -25,17 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says which keys have a document, with what fingerprint and until when. Lucene can answer that only for what a refresh
- * has shown, and a refresh for each write would be far too slow. So later changes are kept in a map, which counts
+ * has shown, and a refresh for each write would be far too slow. So later changes are kept on the heap, and count
  * toward the budget of the buffers. Confined to the indexer.
  */
 final class DocumentDirectory {
-    /** Of an entry in the map, beside its id. */
-    private static final int CHANGE_BYTES = 128;
-
     record Entry(long fingerprint, long expiryMillis) {}
 
-    private Map<BytesRef, Optional<Entry>> changes = new HashMap<>();
-    private long changeBytes;
+    private ChangedDocuments changes = new ChangedDocuments();
     private IndexReader reader;
 
     /** For each segment, once it was needed. */
@@ -58,25 +52,23 @@ final class DocumentDirectory {
         reader = refreshed;
         idsOfSegments = new TermsEnum[refreshed.leaves().size()];
         postings = null;
-        // A map that is only cleared would keep its table.
-        changes = new HashMap<>();
-        changeBytes = 0;
+        changes = new ChangedDocuments();
     }
 
     boolean hasChanges() {
-        return !changes.isEmpty();
+        return changes.size() > 0;
     }
 
     /** The ids whose documents were added since the last refresh. */
     List<byte[]> changedIds() {
-        return changes.entrySet().stream()
-                .filter(change -> change.getValue().isPresent())
-                .map(change -> change.getKey().bytes)
+        return IntStream.range(0, changes.size())
+                .filter(change -> changes.entry(change) != null)
+                .mapToObj(changes::id)
                 .toList();
     }
 
     long changeBytes() {
-        return changeBytes;
+        return changes.heapBytes();
     }
 
     long nextExpiryMillis() {
@@ -85,8 +77,7 @@ final class DocumentDirectory {
 
     /** @param entry null if the document is deleted */
     void put(byte[] id, @Nullable Entry entry) {
-        changes.put(new BytesRef(id), Optional.ofNullable(entry));
-        changeBytes += CHANGE_BYTES + id.length;
+        changes.put(id, entry);
         if (entry != null && entry.expiryMillis() < nextExpiryMillis) {
             nextExpiryMillis = entry.expiryMillis();
         }
@@ -95,9 +86,9 @@ final class DocumentDirectory {
     @Nullable
     Entry find(byte[] id) throws IOException {
         BytesRef term = new BytesRef(id);
-        Optional<Entry> changed = changes.get(term);
-        if (changed != null) {
-            return changed.orElse(null);
+        int change = changes.find(term);
+        if (change >= 0) {
+            return changes.entry(change);
         }
         for (LeafReaderContext segment : reader.leaves()) {
             TermsEnum ids = idsOfSegments[segment.ord];
@@ -139,11 +130,11 @@ final class DocumentDirectory {
             return due;
         }
         long earliest = Long.MAX_VALUE;
-        for (Map.Entry<BytesRef, Optional<Entry>> change : changes.entrySet()) {
-            long expiry = change.getValue().map(Entry::expiryMillis).orElse(Long.MAX_VALUE);
+        for (int change = 0; change < changes.size(); change++) {
+            long expiry = changes.entry(change) instanceof Entry entry ? entry.expiryMillis() : Long.MAX_VALUE;
             earliest = Math.min(earliest, expiry);
             if (expiry <= nowMillis && due.size() < countMax) {
-                due.add(change.getKey().bytes);
+                due.add(changes.id(change));
             }
         }
         for (LeafReaderContext segment : reader.leaves()) {
@@ -165,7 +156,7 @@ final class DocumentDirectory {
             BinaryDocValues ids = DocValues.getBinary(segment, DocumentLayout.ID);
             PostingsEnum documents = times.postings(null, PostingsEnum.NONE);
             while (nextLive(documents, segment.getLiveDocs()) != DocIdSetIterator.NO_MORE_DOCS) {
-                if (!ids.advanceExact(documents.docID()) || changes.containsKey(ids.binaryValue())) {
+                if (!ids.advanceExact(documents.docID()) || changes.find(ids.binaryValue()) >= 0) {
                     continue;
                 }
                 earliest = Math.min(earliest, expiry);

@@ -14,10 +14,8 @@ public final class IndexHome {
     private static final long SIMULATED_BYTES = 16 << 20;
 
     /** One class of each jar. */
-    private static final List<String> LUCENE_CLASSES = List.of(
-            "/org/apache/lucene/index/IndexWriter.class",
-            "/org/apache/lucene/index/memory/MemoryIndex.class",
-            "/org/tartarus/snowball/SnowballStemmer.class");
+    private static final List<String> LUCENE_CLASSES =
+            List.of("/org/apache/lucene/index/IndexWriter.class", "/org/tartarus/snowball/SnowballStemmer.class");
 
     private final IndexStorage storage;
     private final SharedResources resources;

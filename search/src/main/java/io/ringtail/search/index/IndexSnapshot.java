@@ -52,7 +52,7 @@ public final class IndexSnapshot {
         vectorsOutsideGraphs = vectors;
     }
 
-    /** 0 for one of the {@link RecentDocuments}. */
+    /** 0 for the {@link RecentDocuments}. */
     static long bytesOf(LeafReaderContext segment) throws IOException {
         return FilterLeafReader.unwrap(segment.reader()) instanceof SegmentReader files
                 ? files.getSegmentInfo().sizeInBytes()

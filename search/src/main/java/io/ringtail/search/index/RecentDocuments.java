@@ -4,58 +4,59 @@ import io.ringtail.search.content.Content;
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.document.DocumentMapper;
 import io.ringtail.search.document.UnfitValueException;
+import io.ringtail.search.heap.HeapIndex;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.lucene.index.FilterLeafReader;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MultiReader;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Term;
-import org.apache.lucene.index.memory.MemoryIndex;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Shows a few changes to searches without a refresh. A refresh writes and opens a segment, which takes milliseconds even
- * for one document. Here each new document is a reader on the heap, and the segments of the last refresh hide the
+ * for one document. Here the new documents are in a {@link HeapIndex}, and the segments of the last refresh hide the
  * documents that are replaced or deleted. The writer has the same changes, so the next refresh takes their place.
  *
  * <p>Confined to the indexer. The readers that it makes are safe for concurrent use.
  */
 final class RecentDocuments {
-    /** Each document is one more reader for every search. */
-    private static final int DOCUMENTS_MAX = 256;
+    /** A search for a range or for near vectors tests each of them. */
+    private static final int DOCUMENTS_MAX = 512;
 
-    /** For more changes at once, or for a larger document, a refresh is cheaper. */
-    private static final int UNSHOWN_MAX = 32;
-
-    private static final int CONTENT_BYTES_MAX = 64 << 10;
-
-    /** A {@link MemoryIndex} allocates two blocks of 32 KiB. */
-    private static final int READER_BYTES = 72 << 10;
+    /** For more values at once a refresh is cheaper. */
+    private static final int UNSHOWN_BYTES_MAX = 64 << 10;
 
     private final DocumentMapper mapper;
     private final IndexReader refreshed;
     private final List<LeafReader> segments;
 
     /** In the order of their writes, which decides between equal distances. */
-    private final Map<BytesRef, LeafReader> shown = new LinkedHashMap<>();
+    private final HeapIndex added = new HeapIndex();
+
+    /** The number of each id's latest document among the added ones. */
+    private final Map<BytesRef, Integer> shown = new HashMap<>();
+
+    /** The added documents that are deleted or replaced, in increasing order. */
+    private int[] outdated = {};
 
     /** An empty content is a deletion. */
     private final Map<BytesRef, Optional<Content>> unshown = new LinkedHashMap<>();
 
     private boolean isOverrun;
-    private long heapBytes;
+    private int changeCount;
+    private long unshownBytes;
 
     /** @param refreshed the owner keeps a reference to it, or to a reader that was made here */
     RecentDocuments(DocumentMapper mapper, IndexReader refreshed) {
@@ -78,10 +79,8 @@ final class RecentDocuments {
         BytesRef term = new BytesRef(id);
         unshown.remove(term);
         unshown.put(term, Optional.ofNullable(content));
-        heapBytes += bytes;
-        isOverrun = bytes > CONTENT_BYTES_MAX
-                || unshown.size() > UNSHOWN_MAX
-                || shown.size() + unshown.size() > DOCUMENTS_MAX;
+        unshownBytes += bytes;
+        isOverrun = ++changeCount > DOCUMENTS_MAX || unshownBytes > UNSHOWN_BYTES_MAX;
         if (isOverrun) {
             unshown.clear();
         }
@@ -97,33 +96,35 @@ final class RecentDocuments {
     }
 
     long heapBytes() {
-        return heapBytes + (long) shown.size() * READER_BYTES;
+        return unshownBytes + added.heapBytes();
     }
 
     /** A reader of the last refresh with all changes since. The caller owns its one reference. */
     IndexReader show() throws IOException {
         for (Map.Entry<BytesRef, Optional<Content>> change : unshown.entrySet()) {
             BytesRef id = change.getKey();
-            if (shown.remove(id) == null) {
+            if (shown.remove(id) instanceof Integer earlier) {
+                outdated = WithoutDocuments.with(outdated, earlier);
+            } else {
                 hide(new Term(DocumentLayout.ID, id));
             }
             if (change.getValue().isPresent()) {
-                shown.put(id, readerOf(id.bytes, change.getValue().get()));
+                shown.put(id, add(id.bytes, change.getValue().get()));
             }
         }
         unshown.clear();
+        unshownBytes = 0;
         List<IndexReader> parts = new ArrayList<>(segments);
-        parts.addAll(shown.values());
+        if (!shown.isEmpty()) {
+            parts.add(new WithoutDocuments(added.reader(), outdated));
+        }
         return new Overlay(parts.toArray(IndexReader[]::new), refreshed);
     }
 
-    private LeafReader readerOf(byte[] id, Content content) {
+    private int add(byte[] id, Content content) throws IOException {
         try {
             // The writer has used up the token streams of the fields that it got.
-            MemoryIndex document = MemoryIndex.fromDocument(
-                    Objects.requireNonNull(mapper.map(id, content, mapper.fingerprint(content))), null);
-            document.freeze();
-            return (LeafReader) document.createSearcher().getIndexReader();
+            return added.add(Objects.requireNonNull(mapper.map(id, content, mapper.fingerprint(content))));
         } catch (UnfitValueException e) {
             throw new IllegalStateException("a content has become a document only once", e);
         }
@@ -136,47 +137,10 @@ final class RecentDocuments {
             PostingsEnum documents = segment.postings(id, PostingsEnum.NONE);
             while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
                 if (live == null || live.get(documents.docID())) {
-                    segments.set(index, new WithoutDocument(segment, documents.docID()));
+                    segments.set(index, WithoutDocuments.hiding(segment, documents.docID()));
                     return;
                 }
             }
-        }
-    }
-
-    /** A segment with one more deleted document. Immutable. */
-    private static final class WithoutDocument extends FilterLeafReader {
-        private final FixedBitSet live;
-        private final int liveCount;
-
-        WithoutDocument(LeafReader segment, int doc) {
-            super(unwrap(segment));
-            live = new FixedBitSet(segment.maxDoc());
-            live.set(0, segment.maxDoc());
-            if (segment.getLiveDocs() instanceof Bits before) {
-                before.applyMask(live, 0);
-            }
-            live.clear(doc);
-            liveCount = segment.numDocs() - 1;
-        }
-
-        @Override
-        public Bits getLiveDocs() {
-            return live;
-        }
-
-        @Override
-        public int numDocs() {
-            return liveCount;
-        }
-
-        @Override
-        public @Nullable CacheHelper getCoreCacheHelper() {
-            return in.getCoreCacheHelper();
-        }
-
-        @Override
-        public @Nullable CacheHelper getReaderCacheHelper() {
-            return null;
         }
     }
 

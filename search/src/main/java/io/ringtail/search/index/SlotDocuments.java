@@ -64,7 +64,7 @@ final class SlotDocuments {
     private Known find(LeafReader segment, BitSet slots) throws IOException {
         IndexReader.CacheHelper core = segment.getCoreCacheHelper();
         if (core == null) {
-            // This is one of the recent documents.
+            // These are the recent documents.
             return scan(segment, slots);
         }
         List<Known> kept = segments.getOrDefault(core.getKey(), List.of());

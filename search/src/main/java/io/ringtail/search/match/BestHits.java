@@ -57,11 +57,16 @@ final class BestHits {
         return HIT_BYTES + hit.id().length + hit.sortValue().heapBytes();
     }
 
-    /** @param doc of the whole reader, and higher than all before */
-    void offer(int doc, long rank, float relevance) throws IOException {
-        if (rank < rankMin) {
-            return;
+    /** Segments and their matches come in the order of their documents. */
+    void offer(int docBase, MatchBatches matches, long[] ranksOfMatches) throws IOException {
+        for (int i = 0; i < matches.size(); i++) {
+            if (ranksOfMatches[i] >= rankMin) {
+                add(docBase + matches.docs()[i], ranksOfMatches[i], matches.relevance(i));
+            }
         }
+    }
+
+    private void add(int doc, long rank, float relevance) throws IOException {
         if (batchSize == docs.length) {
             makeRoom();
         }

@@ -55,16 +55,30 @@ final class HitColumns {
     }
 
     /**
-     * A number that is cheap to get and agrees with the order: a hit with a higher rank comes earlier. Among equal
-     * ranks only the hits themselves can tell.
+     * Gives each match a number that is cheap to get and agrees with the order: a hit with a higher rank comes earlier.
+     * Among equal ranks only the hits themselves can tell.
      */
-    long rank(int doc, float relevance) throws IOException {
+    void rank(MatchBatches batch, long[] ranks) throws IOException {
+        int size = batch.size();
         if (sortsByNumber) {
-            return sortNumbers.advanceExact(doc) ? directed(sortNumbers.longValue()) : Long.MIN_VALUE;
+            // A document without the number gets the lowest rank.
+            sortNumbers.longValues(size, batch.docs(), ranks, directed(Long.MIN_VALUE));
+            for (int i = 0; i < size; i++) {
+                ranks[i] = directed(ranks[i]);
+            }
+        } else if (sortsByAge) {
+            written.longValues(size, batch.docs(), ranks, 0);
+            for (int i = 0; i < size; i++) {
+                ranks[i] = ~(ranks[i] ^ Long.MIN_VALUE);
+            }
+        } else {
+            for (int i = 0; i < size; i++) {
+                ranks[i] = rankBySortValue(batch.docs()[i], batch.relevance(i));
+            }
         }
-        if (sortsByAge) {
-            return ~(writtenHlc(doc) ^ Long.MIN_VALUE);
-        }
+    }
+
+    private long rankBySortValue(int doc, float relevance) throws IOException {
         return switch (sortValue(doc, score(doc, relevance), Double.NaN)) {
             case Datum.Numeric number -> directed(NumericUtils.doubleToSortableLong(number.value() + 0.0));
             case Datum.Text text ->

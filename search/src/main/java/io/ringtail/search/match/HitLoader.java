@@ -7,10 +7,10 @@ import io.ringtail.search.document.DocumentMapper;
 import io.ringtail.search.document.UnfitValueException;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.Datum;
+import io.ringtail.search.heap.HeapIndex;
 import java.io.IOException;
 import java.util.List;
 import org.apache.lucene.index.IndexableField;
-import org.apache.lucene.index.memory.MemoryIndex;
 import org.apache.lucene.search.IndexSearcher;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +84,10 @@ public final class HitLoader {
 
     /** The hit gets its new sort value and distances. It keeps its score, because one document has no statistics. */
     private @Nullable Loaded retest(Hit old, Content content, List<IndexableField> fields) throws IOException {
-        IndexSearcher searcher = MemoryIndex.fromDocument(fields, null).createSearcher();
+        HeapIndex alone = new HeapIndex();
+        alone.add(fields);
+        IndexSearcher searcher = new IndexSearcher(alone.reader());
+        searcher.setQueryCache(null);
         Matches changed = new Matches(searcher, null, request, new TimeOnly(allowance));
         List<Hit> hits = changed.first(1).hits();
         if (hits.isEmpty()) {

@@ -19,9 +19,7 @@ import org.apache.lucene.index.ReaderUtil;
 import org.apache.lucene.search.BulkScorer;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.search.LeafCollector;
 import org.apache.lucene.search.Query;
-import org.apache.lucene.search.Scorable;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.Scorer;
 import org.apache.lucene.search.Weight;
@@ -46,12 +44,6 @@ public final class Matches {
     @FunctionalInterface
     public interface HitConsumer {
         void accept(Hit hit) throws IOException;
-    }
-
-    /** Takes the matches of one segment. */
-    @FunctionalInterface
-    private interface SegmentSink {
-        void accept(int doc, float relevance) throws IOException;
     }
 
     private final IndexSearcher searcher;
@@ -81,13 +73,16 @@ public final class Matches {
     /** The first hits in the order of the request. A KNN clause is not heeded. */
     public Page first(int count) throws IOException {
         if (count == 0) {
-            return new Page(matchesAll ? reader.numDocs() : scan(_ -> (_, _) -> {}), List.of());
+            return new Page(matchesAll ? reader.numDocs() : scan(_ -> _ -> {}), List.of());
         }
         BestHits best = new BestHits(reader, request, count, allowance);
+        long[] ranks = new long[MatchBatches.SIZE_MAX];
         long total = scan(segment -> {
             HitColumns columns = new HitColumns(reader, segment, request);
-            int docBase = segment.docBase;
-            return (doc, relevance) -> best.offer(docBase + doc, columns.rank(doc, relevance), relevance);
+            return batch -> {
+                columns.rank(batch, ranks);
+                best.offer(segment.docBase, batch, ranks);
+            };
         });
         return new Page(total, best.finish());
     }
@@ -97,10 +92,12 @@ public final class Matches {
         WorkMeter meter = new WorkMeter(allowance);
         scan(segment -> {
             HitColumns columns = new HitColumns(reader, segment, request);
-            return (doc, relevance) -> {
-                Hit hit = columns.hit(doc, relevance, Double.NaN);
-                meter.spend(BestHits.heapBytes(hit));
-                consumer.accept(hit);
+            return batch -> {
+                for (int i = 0; i < batch.size(); i++) {
+                    Hit hit = columns.hit(batch.docs()[i], batch.relevance(i), Double.NaN);
+                    meter.spend(BestHits.heapBytes(hit));
+                    consumer.accept(hit);
+                }
             };
         });
     }
@@ -167,16 +164,16 @@ public final class Matches {
     }
 
     /** Returns the count of matches. */
-    private long scan(IOFunction<LeafReaderContext, SegmentSink> sinks) throws IOException {
+    private long scan(IOFunction<LeafReaderContext, MatchBatches.Sink> sinks) throws IOException {
         Weight weight = weight();
-        long total = 0;
+        MatchBatches collector = new MatchBatches(needsRelevance);
         for (LeafReaderContext segment : reader.leaves()) {
             BulkScorer scorer = weight.bulkScorer(segment);
             if (scorer == null) {
                 allowance.checkTime();
                 continue;
             }
-            SinkCollector collector = new SinkCollector(sinks.apply(segment), needsRelevance);
+            collector.beginSegment(sinks.apply(segment));
             int docCount = segment.reader().maxDoc();
             int doc = 0;
             while (doc < docCount) {
@@ -184,31 +181,8 @@ public final class Matches {
                 int end = (int) Math.min(docCount, (long) doc + windowDocs);
                 doc = scorer.score(collector, segment.reader().getLiveDocs(), doc, end);
             }
-            total += collector.count;
+            collector.finish();
         }
-        return total;
-    }
-
-    private static final class SinkCollector implements LeafCollector {
-        private final SegmentSink sink;
-        private final boolean needsRelevance;
-        private @Nullable Scorable scorer;
-        private int count;
-
-        SinkCollector(SegmentSink sink, boolean needsRelevance) {
-            this.sink = sink;
-            this.needsRelevance = needsRelevance;
-        }
-
-        @Override
-        public void setScorer(Scorable scorer) {
-            this.scorer = needsRelevance ? scorer : null;
-        }
-
-        @Override
-        public void collect(int doc) throws IOException {
-            count++;
-            sink.accept(doc, scorer == null ? 1 : scorer.score());
-        }
+        return collector.total();
     }
 }

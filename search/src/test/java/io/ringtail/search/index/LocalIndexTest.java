@@ -171,7 +171,7 @@ class LocalIndexTest {
     @Test
     void aFewChangesAreShownWithoutANewSegment() throws IOException {
         try (LocalIndex index = IndexHome.inMemory().open("a", DEFINITION)) {
-            for (int slot = 0; slot < 100; slot++) {
+            for (int slot = 0; slot < 1000; slot++) {
                 index.update(id(slot), content("1", NEVER), 0);
             }
             index.show();
@@ -186,8 +186,8 @@ class LocalIndexTest {
                 }
                 return earlier.searcher().count(ones);
             });
-            assertThat(seenByEarlierSearch).isEqualTo(100);
-            assertThat(index.statistics().documents()).isEqualTo(99);
+            assertThat(seenByEarlierSearch).isEqualTo(1000);
+            assertThat(index.statistics().documents()).isEqualTo(999);
             assertThat(index.statistics().segments()).isEqualTo(1);
 
             int seenThroughRefresh = index.read(shown -> {
@@ -195,7 +195,7 @@ class LocalIndexTest {
                 index.refresh();
                 return shown.searcher().count(ones);
             });
-            assertThat(seenThroughRefresh).isEqualTo(98);
+            assertThat(seenThroughRefresh).isEqualTo(998);
             assertThat(index.showsRecent()).isFalse();
         }
     }

@@ -7,15 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
+import io.ringtail.search.heap.HeapIndex;
 import io.ringtail.search.vector.VectorOptions.Algorithm;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.apache.lucene.index.memory.MemoryIndex;
 import org.apache.lucene.search.BooleanClause.Occur;
 import org.apache.lucene.search.BooleanQuery;
+import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.junit.jupiter.api.Test;
@@ -155,7 +156,8 @@ class VectorFieldTest {
     @Test
     void rangeTestsADocumentInMemory() throws IOException {
         VectorField field = new VectorField("v", options(Algorithm.HNSW, 2, DistanceMetric.L2, 16, 200));
-        MemoryIndex document = MemoryIndex.fromDocument(List.of(field.indexable(new float[] {3, 4})), null);
+        HeapIndex document = new HeapIndex();
+        document.add(List.of(field.indexable(new float[] {3, 4})));
 
         assertThat(matchesIn(document, field.within(new float[2], 25, 0.01, Allowance.UNLIMITED)))
                 .isOne();
@@ -173,8 +175,8 @@ class VectorFieldTest {
         return true;
     }
 
-    private static int matchesIn(MemoryIndex document, Query query) throws IOException {
-        return document.createSearcher().count(query);
+    private static int matchesIn(HeapIndex document, Query query) throws IOException {
+        return new IndexSearcher(document.reader()).count(query);
     }
 
     private double recall(TrialIndex index, int idBound) throws IOException {

@@ -27,7 +27,7 @@ final class DefinitionCommands {
 
     static CompletableFuture<byte[]> create(SearchContext context, Call call) {
         if (!context.hasLucene()) {
-            throw new CommandException("ERR search needs lucene-analysis-common and lucene-memory on the class path");
+            throw new CommandException("ERR search needs lucene-analysis-common on the class path");
         }
         String name = newName(call, 1);
         IndexDefinition definition =

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class IndexCommits {
     /** A restart does the work since the last commit again, with code that is not compiled yet. */
-    private static final long WORK_NANOS_MAX = 1_500_000_000L;
+    private static final long WORK_NANOS_MAX = 1_000_000_000L;
 
     /** A smaller step of the clock hides a key only for its last moments. */
     private static final long CLOCK_STEP_MILLIS_MAX = 2 * AgreedClock.TOLERANCE_MILLIS;

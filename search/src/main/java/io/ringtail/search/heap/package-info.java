@@ -1,0 +1,8 @@
+/**
+ * A small Lucene index on the heap that is searched while it grows. It uses no other package. Read {@link HeapIndex}
+ * first.
+ */
+@NullMarked
+package io.ringtail.search.heap;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,84 @@
+package io.ringtail.search.index;
+
+import java.util.Arrays;
+import org.apache.lucene.index.FilterLeafReader;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A segment with a few more deleted documents. They are a list and no set of bits, so that one more costs the same in a
+ * segment of any size. Immutable.
+ */
+final class WithoutDocuments extends FilterLeafReader implements Bits {
+
+    /** In increasing order. All are live in the segment. */
+    private final int[] hidden;
+
+    private final @Nullable Bits liveInSegment;
+
+    /** @param hidden live documents of the segment, in increasing order */
+    WithoutDocuments(LeafReader segment, int[] hidden) {
+        super(segment);
+        this.hidden = hidden;
+        liveInSegment = segment.getLiveDocs();
+    }
+
+    /** The same segment without one more of its live documents. */
+    static WithoutDocuments hiding(LeafReader segment, int doc) {
+        return segment instanceof WithoutDocuments some
+                ? new WithoutDocuments(some.in, with(some.hidden, doc))
+                : new WithoutDocuments(segment, new int[] {doc});
+    }
+
+    /** A copy of documents in increasing order, with one that they lack. */
+    static int[] with(int[] docs, int doc) {
+        int place = ~Arrays.binarySearch(docs, doc);
+        int[] more = Arrays.copyOf(docs, docs.length + 1);
+        System.arraycopy(docs, place, more, place + 1, docs.length - place);
+        more[place] = doc;
+        return more;
+    }
+
+    @Override
+    public Bits getLiveDocs() {
+        return this;
+    }
+
+    @Override
+    public boolean get(int doc) {
+        return (liveInSegment == null || liveInSegment.get(doc)) && Arrays.binarySearch(hidden, doc) < 0;
+    }
+
+    @Override
+    public int length() {
+        return maxDoc();
+    }
+
+    @Override
+    public void applyMask(FixedBitSet window, int offset) {
+        if (liveInSegment != null) {
+            liveInSegment.applyMask(window, offset);
+        }
+        int found = Arrays.binarySearch(hidden, offset);
+        for (int i = found < 0 ? ~found : found; i < hidden.length && hidden[i] - offset < window.length(); i++) {
+            window.clear(hidden[i] - offset);
+        }
+    }
+
+    @Override
+    public int numDocs() {
+        return in.numDocs() - hidden.length;
+    }
+
+    @Override
+    public @Nullable CacheHelper getCoreCacheHelper() {
+        return in.getCoreCacheHelper();
+    }
+
+    @Override
+    public @Nullable CacheHelper getReaderCacheHelper() {
+        return null;
+    }
+}
