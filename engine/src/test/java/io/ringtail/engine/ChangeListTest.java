@@ -164,6 +164,7 @@ class ChangeListTest {
             store.changeList().maintain(false);
         }
         assertThat(names()).containsExactly("broken");
+        assertThat(store.changeList().diskBytes()).isBetween(3L << 10, 4L << 10);
     }
 
     @Test

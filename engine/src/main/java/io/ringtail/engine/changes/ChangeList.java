@@ -50,6 +50,7 @@ public final class ChangeList {
     private final WriteLock writeLock;
     private final Consumer<IOException> failures;
     private volatile long bytesMax = BYTES_MAX_DEFAULT;
+    private volatile long diskBytes;
 
     // Written under the write lock; each buffer under its stripe.
     private final NameBuffer[] buffers = new NameBuffer[Stripes.COUNT];
@@ -199,6 +200,12 @@ public final class ChangeList {
         } catch (IOException e) {
             giveUp(e);
         }
+        diskBytes = segments.bytes();
+    }
+
+    /** The size of the files as of the last {@link #maintain}. It does not wait. */
+    public long diskBytes() {
+        return diskBytes;
     }
 
     /** Has a restart find all that the commit log has now, even if that part of the log is gone by then. */

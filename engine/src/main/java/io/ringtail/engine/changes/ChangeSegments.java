@@ -186,9 +186,13 @@ final class ChangeSegments {
         return ChangePosition.of(segment.mark, from.segment(), offset);
     }
 
+    long bytes() {
+        return segments.values().stream().mapToLong(Segment::size).sum();
+    }
+
     /** Deletes the oldest segments beyond a size, but not the last one. */
     void trim(long bytesMax) throws IOException {
-        long bytes = segments.values().stream().mapToLong(Segment::size).sum();
+        long bytes = bytes();
         while (bytes > bytesMax && segments.size() > 1) {
             bytes -= segments.firstEntry().getValue().size;
             files.delete(path(segments.pollFirstEntry().getKey()));

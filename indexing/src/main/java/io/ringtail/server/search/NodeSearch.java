@@ -139,6 +139,7 @@ public final class NodeSearch {
     private Indexing.Figures figures() {
         return new Indexing.Figures(
                 indexes.all().stream().map(this::figuresOf).toList(),
+                node.store().changeList().diskBytes(),
                 indexer == null ? 0 : indexer.lagMillis(),
                 indexer == null ? "Lucene is not on the class path" : indexer.failure(),
                 searches.requestCount(),

@@ -122,7 +122,7 @@ public final class ChangePull {
         List<Key> asked = RangeReader.writeKeys(request, keys);
         ask(request, body -> {
             List<Item> items = RangeReader.readRecords(body, asked);
-            // What lies far from the end of the list is on its way no longer.
+            // Only the last page can name records whose proposals are still on their way here.
             int waitedMillis = page.next().equals(page.end()) ? 0 : PATIENCE_MILLIS;
             merge(items, waitedMillis, () -> fetch(page, keys.subList(items.size(), keys.size())));
         });

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * One Lucene index, with one document for each key that belongs to it. {@link IndexHome} opens it.
  *
  * <p>One thread at a time, the indexer, changes all indexes of a home. Any number of threads search meanwhile, and see
- * what was last shown. The index also refreshes by itself when its buffer must be emptied. No thread may be interrupted.
+ * what was last shown. The index also refreshes by itself when its buffer must be emptied. No thread may be
+ * interrupted.
  *
  * <p>An IOException of the indexer, also for a merge that has failed, means: close the index and open it again. If
  * {@link #isDamage} holds for an exception of any thread, the files must be deleted in between.

@@ -25,9 +25,9 @@ import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a few changes to searches without a refresh. A refresh writes and opens a segment, which takes milliseconds even
- * for one document. Here the new documents are in a {@link HeapIndex}, and the segments of the last refresh hide the
- * documents that are replaced or deleted. The writer has the same changes, so the next refresh takes their place.
+ * Shows a few changes to searches without a refresh. A refresh writes and opens a segment, which takes milliseconds
+ * even for one document. Here the new documents are in a {@link HeapIndex}, and the segments of the last refresh hide
+ * the documents that are replaced or deleted. The writer has the same changes, so the next refresh takes their place.
  *
  * <p>Confined to the indexer. The readers that it makes are safe for concurrent use.
  */

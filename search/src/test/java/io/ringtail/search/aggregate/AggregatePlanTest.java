@@ -80,14 +80,16 @@ class AggregatePlanTest {
     void groupsAreReduced() {
         check(people, """
             GROUPBY 1 @city REDUCE count 0 REDUCE SUM 1 @price AS s
-                [3 [city Oslo __generated_aliascount 2 s 13] [city Rome __generated_aliascount 1 s 2.5] [city nil __generated_aliascount 1 s 8]]
+                [3 [city Oslo __generated_aliascount 2 s 13] [city Rome __generated_aliascount 1 s 2.5] [city \
+            nil __generated_aliascount 1 s 8]]
             GROUPBY 0 REDUCE MIN 1 age AS a REDUCE MAX 1 age AS b REDUCE AVG 1 age AS c REDUCE STDDEV 1 age AS d
                 [1 [a 9 b 41 c 26.6666666667 d 16.2583311977]]
             GROUPBY 0 REDUCE QUANTILE 2 @Age 0.5
                 Property `Age` not loaded nor in schema
             GROUPBY 0 REDUCE QUANTILE 2 @age 0.5 REDUCE QUANTILE 2 @age 0 AS low REDUCE MIN 1 @city AS none
                 [1 [__generated_aliasquantileage,0.5 30 low 9 none 0]]
-            GROUPBY 0 REDUCE COUNT_DISTINCT 1 @name AS a REDUCE COUNT_DISTINCTISH 1 @city AS b REDUCE TOLIST 1 @city AS c
+            GROUPBY 0 REDUCE COUNT_DISTINCT 1 @name AS a REDUCE COUNT_DISTINCTISH 1 @city AS b REDUCE TOLIST 1 \
+            @city AS c
                 [1 [a 3 b 2 c [Oslo Rome]]]
             GROUPBY 0 REDUCE FIRST_VALUE 1 @price AS a REDUCE FIRST_VALUE 4 @price BY @age DESC AS b
                 [1 [a 10 b 3]]

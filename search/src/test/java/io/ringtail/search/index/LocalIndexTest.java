@@ -129,6 +129,32 @@ class LocalIndexTest {
     }
 
     @Test
+    void aMergeThatFailsStopsTheIndexer() throws IOException {
+        Queue<Runnable> merges = new ArrayDeque<>();
+        committedHome();
+        Path committed = dataFile();
+        try (LocalIndex index = home(merges::add).open("a", DEFINITION)) {
+            for (int slot = 10; merges.isEmpty(); slot++) {
+                index.update(id(slot), content("1", NEVER), 0);
+                index.refresh();
+            }
+            index.commit(Map.of());
+            try (Stream<Path> files = Files.list(committed.getParent())) {
+                for (Path file :
+                        files.filter(each -> each.toString().endsWith(".cfs")).toList()) {
+                    byte[] damaged = Files.readAllBytes(file);
+                    Arrays.fill(damaged, 100, damaged.length - 100, (byte) -1);
+                    Files.write(file, damaged, StandardOpenOption.WRITE);
+                }
+            }
+
+            merges.remove().run();
+
+            assertThatThrownBy(index::refresh).isInstanceOf(IOException.class).matches(LocalIndex::isDamage);
+        }
+    }
+
+    @Test
     void anExpiryThatIsPutOffCostsNothingUntilItComes() throws IOException {
         try (LocalIndex index = IndexHome.inMemory().open("a", DEFINITION)) {
             index.update(id(1), content("1", 100), 0);
@@ -276,9 +302,8 @@ class LocalIndexTest {
             home.delete("a");
             IndexDefinition.parse(
                     "idx",
-                    Stream.of(
-                                    "FILTER @a>1 LANGUAGE german SCHEMA t TEXT v VECTOR HNSW 6 TYPE INT8 DIM 1 DISTANCE_METRIC IP"
-                                            .split(" "))
+                    Stream.of("FILTER @a>1 LANGUAGE german SCHEMA t TEXT"
+                                    + " v VECTOR HNSW 6 TYPE INT8 DIM 1 DISTANCE_METRIC IP".split(" "))
                             .map(word -> word.getBytes(StandardCharsets.UTF_8))
                             .toList());
             return home.names().isEmpty() && IndexHome.inMemory().names().isEmpty() && IndexHome.isLuceneAvailable();

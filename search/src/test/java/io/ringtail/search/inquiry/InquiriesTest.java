@@ -64,7 +64,8 @@ class InquiriesTest {
                 SEARCH `*=>[KNN 2 @v $q AS d]` SORTBY name DESC NOCONTENT @ -> [2 leek apple]
                 SEARCH `(@kind:{fruit}) => [KNN 2 @v $q EF_RUNTIME 5]` LIMIT 1 1 NOCONTENT @ -> [2 pear]
                 SEARCH `*=>[KNN 1 @v $q]=>{$YIELD_DISTANCE_AS: d}` RETURN 1 d @ -> [1 apple [d 0.25]]
-                SEARCH `@v:[VECTOR_RANGE 4 $q]=>{$yield_distance_as: d}` SORTBY d DESC RETURN 1 d @ -> [2 leek [d 4] apple [d 0.25]]
+                SEARCH `@v:[VECTOR_RANGE 4 $q]=>{$yield_distance_as: d}` SORTBY d DESC RETURN 1 d @ \
+                -> [2 leek [d 4] apple [d 0.25]]
                 SEARCH `*=>[KNN 1 @v $q AS price]` @ -> -Property `price` already exists in schema
                 AGGREGATE `*=>[KNN 2 @v $q AS d]` GROUPBY 0 REDUCE SUM 1 @d AS s @ -> [1 [s 4.25]]
                 AGGREGATE * GROUPBY 1 @price REDUCE COUNT 0 AS c SORTBY 2 @c DESC MAX 1 @ -> [3 [price 3 c 2]]
@@ -97,7 +98,8 @@ class InquiriesTest {
             shop.delete("leek");
             shop.expect("""
                 SEARCH @kind:{fruit} RETURN 1 price LIMIT 0 1 -> [2 apple [price 1]]
-                SEARCH `@price:[1 2] | "apple pie"` RETURN 1 price SORTBY price DIALECT 2 -> [2 apple [price 1] fig [price 1.50]]
+                SEARCH `@price:[1 2] | "apple pie"` RETURN 1 price SORTBY price DIALECT 2 \
+                -> [2 apple [price 1] fig [price 1.50]]
                 SEARCH `*=>[KNN 1 @v $q AS d]` RETURN 2 d kind PARAMS 2 q f32:0,0 DIALECT 2 -> [1 pear [d 1 kind green]]
                 AGGREGATE @kind:{fruit} LOAD 1 @price -> [2 [price 1] [price 1.5]]
                 """);
@@ -131,9 +133,11 @@ class InquiriesTest {
                 ismissing(@g) -> b
                 """);
             index.expect("""
-                SEARCH * RETURN 4 t n $.ok g -> [2 a [t red fox n [7,2] g ["x,y",true,null]] b [n 9007199254740993 $.ok 0]]
+                SEARCH * RETURN 4 t n $.ok g \
+                -> [2 a [t red fox n [7,2] g ["x,y",true,null]] b [n 9007199254740993 $.ok 0]]
                 SEARCH fox RETURN 1 t DIALECT 3 -> [1 a [t ["red fox","old \\"dog\\""]]]
-                SEARCH * SORTBY n DESC LIMIT 0 1 -> [2 b [n 9007199254740993 $ {"g":null,"n":9007199254740993,"ok":false}]]
+                SEARCH * SORTBY n DESC LIMIT 0 1 \
+                -> [2 b [n 9007199254740993 $ {"g":null,"n":9007199254740993,"ok":false}]]
                 """);
             assertThat(index.nodes.getFirst().statistics().failures()).isEqualTo(3);
             assertThat(index.parse("SEARCH", SampleCluster.words("* RETURN 3 n $.ok $"))

@@ -41,7 +41,8 @@ class IndexDefinitionTest {
         SCHEMA a TAG SEPARATOR ab -> Tag separator must be a single character. Got `ab`
         SCHEMA a VECTOR SVS-VAMANA 0 -> SVS-VAMANA is not supported
         SCHEMA a VECTOR FLAT 2 M 4 -> Bad arguments for algorithm FLAT: M
-        SCHEMA a VECTOR HNSW 2 TYPE INT8 -> Missing mandatory parameter: cannot create HNSW index without specifying DIM argument
+        SCHEMA a VECTOR HNSW 2 TYPE INT8 \
+        -> Missing mandatory parameter: cannot create HNSW index without specifying DIM argument
         """.lines().map(line -> line.split(" -> ")).forEach(parts -> assertThatThrownBy(() -> parse(parts[0]))
                 .isInstanceOf(SearchException.class)
                 .hasMessage(parts[1]));

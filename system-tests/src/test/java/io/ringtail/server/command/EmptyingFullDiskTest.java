@@ -9,9 +9,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.process.SmallDisk;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -88,10 +86,10 @@ final class EmptyingFullDiskTest {
             for (int i = 0; i < disks.size(); i++) {
                 Store store = cluster.store(i);
                 store.flush();
-                takeAll(disks.get(i).path());
+                disks.get(i).fill();
                 put(store, "late" + round, value);
                 store.flush();
-                takeAll(disks.get(i).path());
+                disks.get(i).fill();
             }
         }
     }
@@ -104,17 +102,6 @@ final class EmptyingFullDiskTest {
                     new Record().setValue(1, 1, 0, value, 0, value.length));
         } finally {
             store.writeLock().unlock();
-        }
-    }
-
-    private static void takeAll(Path disk) throws IOException {
-        byte[] page = new byte[4096];
-        try (OutputStream out = Files.newOutputStream(Files.createTempFile(disk, "filler", ""))) {
-            while (true) {
-                out.write(page);
-            }
-        } catch (IOException e) {
-            assertThat(e).hasMessageContaining("No space left");
         }
     }
 
@@ -188,7 +175,7 @@ final class EmptyingFullDiskTest {
         start(1, 1);
         fillDisks();
         cluster.close();
-        takeAll(disks.getFirst().path());
+        disks.getFirst().fill();
         cluster = LocalCluster.start(directory, 1, SETTINGS);
         RespSocket client = clients.open(cluster.port(0));
         assertOnlyRemovalsAreTaken(client);

@@ -1,6 +1,9 @@
 package io.ringtail.server.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +33,20 @@ public final class SmallDisk implements AutoCloseable {
 
     public Path path() {
         return mountPoint;
+    }
+
+    /** Takes all the room there is, and returns the file that has it. */
+    public Path fill() throws IOException {
+        Path filler = Files.createTempFile(mountPoint, "filler", "");
+        byte[] page = new byte[4096];
+        try (OutputStream out = Files.newOutputStream(filler)) {
+            while (true) {
+                out.write(page);
+            }
+        } catch (IOException e) {
+            assertThat(e).hasMessageContaining("No space left");
+        }
+        return filler;
     }
 
     @Override

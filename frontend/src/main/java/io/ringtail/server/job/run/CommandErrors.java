@@ -29,7 +29,8 @@ public final class CommandErrors {
 
     public static String unknownCommand(Request request) {
         String name = new String(
-                request.array(), request.offset(0), Math.min(request.size(0), MAX_ECHO_BYTES), StandardCharsets.ISO_8859_1);
+                request.array(), request.offset(0), Math.min(request.size(0), MAX_ECHO_BYTES),
+                StandardCharsets.ISO_8859_1);
         if (LEFT_OUT_OF_SEARCH.matcher(name).matches()) {
             return "ERR unknown command '" + name + "': Ringtail's search does not support it";
         }

@@ -471,6 +471,7 @@ final class InfoCommand {
                 .add("search_built_percent",
                         indexes.stream().mapToInt(Indexing.Index::builtPercent).min().orElseThrow())
                 .add("search_disk_bytes", figures.diskBytes())
+                .add("search_change_list_bytes", figures.changeListBytes())
                 .add("search_indexer_stopped", figures.failure() == null ? 0 : 1)
                 .add("search_indexer_lag_millis", figures.lagMillis())
                 .add("search_queries", figures.queries())
