@@ -155,6 +155,19 @@ class LocalIndexTest {
     }
 
     @Test
+    void theLatestChangeOfAKeyCountsBeforeARefresh() throws IOException {
+        try (LocalIndex index = IndexHome.inMemory().open("a", DEFINITION)) {
+            index.update(id(1), content("1", NEVER), 0);
+            index.update(id(1), null, 0);
+            assertThat(index.contains(id(1))).isFalse();
+            index.update(id(1), content("2", NEVER), 0);
+            index.update(id(1), content("3", NEVER), 0);
+            index.refresh();
+            assertThat(index.statistics().documents()).isOne();
+        }
+    }
+
+    @Test
     void anExpiryThatIsPutOffCostsNothingUntilItComes() throws IOException {
         try (LocalIndex index = IndexHome.inMemory().open("a", DEFINITION)) {
             index.update(id(1), content("1", 100), 0);
@@ -302,8 +315,9 @@ class LocalIndexTest {
             home.delete("a");
             IndexDefinition.parse(
                     "idx",
-                    Stream.of("FILTER @a>1 LANGUAGE german SCHEMA t TEXT"
-                                    + " v VECTOR HNSW 6 TYPE INT8 DIM 1 DISTANCE_METRIC IP".split(" "))
+                    Stream.of(("FILTER @a>1 LANGUAGE german SCHEMA t TEXT"
+                                            + " v VECTOR HNSW 6 TYPE INT8 DIM 1 DISTANCE_METRIC IP")
+                                    .split(" "))
                             .map(word -> word.getBytes(StandardCharsets.UTF_8))
                             .toList());
             return home.names().isEmpty() && IndexHome.inMemory().names().isEmpty() && IndexHome.isLuceneAvailable();

@@ -33,6 +33,12 @@ final class SearchOnFullDiskTest {
                     RespSocket client = new RespSocket(cluster.port(0))) {
                 assertThat(client.ask("FT.CREATE i SCHEMA text TEXT NOSTEM")).isEqualTo("OK");
                 assertThat(client.askAll(documents(0))).containsOnly(":1");
+                assertThat(client.ask(COUNT)).isEqualTo("[:" + BATCH + "]");
+            }
+            // The stop has committed the index, so that the indexer goes back to this commit and does not scan all
+            // keys.
+            try (LocalCluster cluster = LocalCluster.start(directory, 1);
+                    RespSocket client = new RespSocket(cluster.port(0))) {
                 Path filler = disk.fill();
 
                 int written = BATCH;
