@@ -37,6 +37,34 @@ class SearchRulesTest {
     }
 
     @Test
+    void manyIndexesAreCommittedInStepsAndLoseNoWriteFromBetweenThem() {
+        try (Stage stage = Stage.withSearch(1)) {
+            assertThat(stage.ask(0, "FT.CREATE first PREFIX 1 a SCHEMA n NUMERIC"))
+                    .isEqualTo("OK");
+            for (int i = 0; i < 40; i++) {
+                assertThat(stage.ask(0, "FT.CREATE i" + i + " PREFIX 1 b SCHEMA n NUMERIC"))
+                        .isEqualTo("OK");
+            }
+            // The next round falls among these writes. More of them would overrun the small list, and a scan would mend
+            // all.
+            stage.pass(950);
+            assertThat(stage.ask(0, "HSET b n 7")).isEqualTo("1");
+            int writes = 300;
+            for (int i = 1; i < writes; i++) {
+                var _ = stage.send(0, "HSET a" + i + " n 1");
+                stage.pass(1);
+            }
+            assertThat(stage.ask(0, "HSET a0 n 1")).isEqualTo("1");
+
+            stage.crash(0, 100);
+            stage.pass(1_000);
+
+            assertThat(stage.insist(0, "FT.SEARCH first * LIMIT 0 0")).isEqualTo("" + writes);
+            assertThat(stage.insist(0, "FT.SEARCH i39 * RETURN 1 n")).isEqualTo("1 b n 7");
+        }
+    }
+
+    @Test
     void aKeyIsFoundAgainWhenAWrongClockIsSetBack() {
         try (Stage stage = Stage.withSearch(1)) {
             assertThat(stage.ask(0, CREATE + ";HSET k n 1;EXPIRE k 3600;" + SEARCH))

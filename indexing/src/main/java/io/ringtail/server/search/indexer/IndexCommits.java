@@ -9,8 +9,12 @@ import io.ringtail.server.config.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commits the indexes of a node, and keeps the position in the change list from which a restart goes on. Confined to
@@ -18,6 +22,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The order makes a crash harmless. First the commit log is synced, so that no index is ahead of the store. Then the
  * indexes are committed. The position is stored last, so that no index is behind it.
+ *
+ * <p>Searches wait while an index is committed. So a round of many indexes goes in steps, and stores the position at
+ * which it began.
  */
 final class IndexCommits {
     /** A restart does the work since the last commit again, with code that is not compiled yet. */
@@ -27,6 +34,11 @@ final class IndexCommits {
     private static final long CLOCK_STEP_MILLIS_MAX = 2 * AgreedClock.TOLERANCE_MILLIS;
 
     private static final int FILE_BYTES = 3 * Long.BYTES;
+
+    private static final int INDEXES_PER_STEP = 4;
+
+    /** @param left the indexes that lacked a commit at the position, and still do */
+    private record Round(ChangePosition position, Set<OpenIndex> left) {}
 
     private final ClusterNode node;
     private final SmallFile file;
@@ -39,6 +51,7 @@ final class IndexCommits {
     private long workNanos;
     private long lastNanos;
     private boolean isUrgent;
+    private @Nullable Round round;
 
     IndexCommits(ClusterNode node, SmallFile file, long intervalMillis, long nowNanos) {
         this.node = node;
@@ -49,6 +62,7 @@ final class IndexCommits {
 
     /** A file that is missing or damaged gives a broken position, so all keys are scanned. */
     ChangePosition load() throws IOException {
+        round = null;
         stored = ChangePosition.NONE;
         try {
             ByteBuffer bytes = ByteBuffer.wrap(file.read());
@@ -70,6 +84,8 @@ final class IndexCommits {
         long nowMillis = node.clock().nowMillis();
         boolean isSetBack = expiredThroughMillis - nowMillis > CLOCK_STEP_MILLIS_MAX;
         expiredThroughMillis = isSetBack ? nowMillis : Math.max(expiredThroughMillis, nowMillis);
+        // The indexes that a round has committed so far lack those keys.
+        round = isSetBack ? null : round;
         return isSetBack;
     }
 
@@ -81,35 +97,67 @@ final class IndexCommits {
         isUrgent = true;
     }
 
-    boolean isDue(long nowNanos) {
-        return isUrgent || workNanos >= WORK_NANOS_MAX || nowNanos - lastNanos >= intervalNanos;
+    /** Commits a few indexes if a round is due or under way. Returns whether it has more to do at once. */
+    boolean advance(Collection<OpenIndex> indexes, ChangePosition position, long nowNanos) throws IOException {
+        boolean isDue = isUrgent || workNanos >= WORK_NANOS_MAX || nowNanos - lastNanos >= intervalNanos;
+        if ((round == null && !isDue) || hasUnreadable(indexes)) {
+            return false;
+        }
+        Round current = round != null ? round : begin(indexes, position, nowNanos);
+        List<OpenIndex> left = indexes.stream().filter(current.left::contains).toList();
+        boolean isLast = left.size() <= INDEXES_PER_STEP;
+        if (!left.isEmpty() || !current.position.equals(stored)) {
+            commit(isLast ? left : left.subList(0, INDEXES_PER_STEP), current);
+            if (isLast) {
+                store(current.position);
+            }
+        }
+        round = isLast ? null : current;
+        return !isLast;
     }
 
-    /** Does nothing while a key is unreadable, because a restart would not know of that key. */
-    void commit(Collection<OpenIndex> indexes, ChangePosition position, long nowNanos) throws IOException {
-        if (indexes.stream().anyMatch(OpenIndex::hasUnreadable)) {
-            return;
+    /** For a stop, when no search waits. */
+    void commitAll(Collection<OpenIndex> indexes, ChangePosition position, long nowNanos) throws IOException {
+        round = null;
+        commitSoon();
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = advance(indexes, position, nowNanos);
         }
-        List<OpenIndex> changed =
-                indexes.stream().filter(OpenIndex::needsCommit).toList();
-        if (!changed.isEmpty() || !position.equals(stored)) {
-            if (!node.options().flaws().contains(Flaw.INDEX_AHEAD_OF_LOG)) {
-                long ignored = node.store().append();
-                node.store().awaitDurable();
-            }
-            node.store().changeList().sync();
-            for (OpenIndex index : changed) {
-                index.commit();
-            }
-            file.write(ByteBuffer.allocate(FILE_BYTES)
-                    .putLong(position.mark())
-                    .putLong(position.offset())
-                    .putLong(Math.max(expiredThroughMillis, node.clock().nowMillis()))
-                    .array());
-            stored = position;
-        }
+    }
+
+    /** Nothing is committed then, because a restart would not know of that key. */
+    private static boolean hasUnreadable(Collection<OpenIndex> indexes) {
+        return indexes.stream().anyMatch(OpenIndex::hasUnreadable);
+    }
+
+    private Round begin(Collection<OpenIndex> indexes, ChangePosition position, long nowNanos) {
         workNanos = 0;
         lastNanos = nowNanos;
         isUrgent = false;
+        return new Round(
+                position,
+                indexes.stream().filter(OpenIndex::needsCommit).collect(Collectors.toCollection(HashSet::new)));
+    }
+
+    private void commit(List<OpenIndex> some, Round of) throws IOException {
+        if (!node.options().flaws().contains(Flaw.INDEX_AHEAD_OF_LOG)) {
+            long ignored = node.store().append();
+            node.store().awaitDurable();
+        }
+        node.store().changeList().sync();
+        for (OpenIndex index : some) {
+            index.commit();
+            of.left.remove(index);
+        }
+    }
+
+    private void store(ChangePosition position) throws IOException {
+        file.write(ByteBuffer.allocate(FILE_BYTES)
+                .putLong(position.mark())
+                .putLong(position.offset())
+                .putLong(Math.max(expiredThroughMillis, node.clock().nowMillis()))
+                .array());
+        stored = position;
     }
 }

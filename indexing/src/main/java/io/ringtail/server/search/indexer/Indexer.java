@@ -198,8 +198,10 @@ public final class Indexer {
         if (hasScanned || !page.names().isEmpty()) {
             commits.worked(loop.nanoTime() - startNanos);
         }
-        maintain(page.next());
+        boolean isCommitting = commits.advance(indexes.all(), page.next(), loop.nanoTime());
+        maybeRest();
         if (hasScanned
+                || isCommitting
                 || page.next().isBefore(page.end().position())
                 || unfinished.stream().anyMatch(index -> !index.hasUnreadable())) {
             wake();
@@ -307,11 +309,8 @@ public final class Indexer {
         }
     }
 
-    private void maintain(ChangePosition reached) throws IOException {
+    private void maybeRest() throws IOException {
         long nowNanos = loop.nanoTime();
-        if (commits.isDue(nowNanos)) {
-            commits.commit(indexes.all(), reached, nowNanos);
-        }
         if (nowNanos - restedNanos >= REST_NANOS) {
             restedNanos = nowNanos;
             for (OpenIndex index : indexes.all()) {
@@ -357,7 +356,7 @@ public final class Indexer {
         isClosed = true;
         try {
             if (commitsFirst && position != null) {
-                commits.commit(indexes.all(), position, loop.nanoTime());
+                commits.commitAll(indexes.all(), position, loop.nanoTime());
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("the search indexes were not committed, so the next start takes longer: {}", e.getMessage());
