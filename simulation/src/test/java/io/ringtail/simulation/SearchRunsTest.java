@@ -20,7 +20,7 @@ class SearchRunsTest {
 
     /** The seeds with which the flaws are found are among these, so they fail by their flaws alone. */
     @ParameterizedTest
-    @CsvSource({"1, 21, 28", "3, 1, 4", "5, 1, 1"})
+    @CsvSource({"1, 21, 28", "3, 1, 4", "5, 1, 1", "5, 5027, 5027"})
     void searchesAreFreshAndIndexesEqualTheirStores(int nodes, long firstSeed, long lastSeed) {
         SimulationOptions options = SEARCH.withNodes(nodes);
 
@@ -33,7 +33,8 @@ class SearchRunsTest {
     @CsvSource({
         "SEARCH_WITHOUT_CATCHING_UP, 3, SearchesAreFresh, 1",
         "POSITION_WITHOUT_REPAIR, 3, SearchesAreFresh, 4",
-        "INDEX_AHEAD_OF_LOG, 1, IndexEqualsStore, 25"
+        "INDEX_AHEAD_OF_LOG, 1, IndexEqualsStore, 25",
+        "PARTIAL_KEY_BELIEVED, 5, SearchesAreFresh, 5027"
     })
     void aFlawOfSearchIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SeedRange.assertFindsInStrictRun(

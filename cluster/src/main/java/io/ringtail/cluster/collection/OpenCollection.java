@@ -198,6 +198,25 @@ public final class OpenCollection {
         return endMillis;
     }
 
+    /** Whether fewer elements can be read than the header tells of. It looks for no more than so many. */
+    public boolean lacksElements(int countMax) {
+        if (!hasOutside) {
+            return false;
+        }
+        long expected = Math.min(held.outside(), countMax);
+        if (expected < 0) {
+            // The header has no count, but unless elements have expired there is one at least.
+            boolean mayHaveEnded = held.outsideEndMillis() != 0 && held.outsideEndMillis() <= data.nowMillis();
+            expected = mayHaveEnded || held.count() > 0 ? 0 : 1;
+        }
+        try (PausingCursor cursor = scan(0)) {
+            while (expected > 0 && cursor.next()) {
+                expected--;
+            }
+        }
+        return expected > 0;
+    }
+
     /** How many elements there are. May have to count them. */
     public long size() {
         if (!isThere) {

@@ -185,5 +185,7 @@ public enum Flaw {
     /** A replica relies on its position in another one's change list, without fetching what came before it. */
     POSITION_WITHOUT_REPAIR,
     /** An index is committed before the commit log is synced, so a power cut leaves it ahead of the store. */
-    INDEX_AHEAD_OF_LOG
+    INDEX_AHEAD_OF_LOG,
+    /** A search believes a key of which its replica has the header, and not yet the fields. */
+    PARTIAL_KEY_BELIEVED
 }

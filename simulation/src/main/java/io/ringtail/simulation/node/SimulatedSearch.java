@@ -161,7 +161,7 @@ final class SimulatedSearch {
                 if (index.prefixes().covers(key)
                         && !key.hasSubkey()
                         && ring.stores(node.selfId(), ring.topology().partitionOf(key.token()))
-                        && reader.read(index, KeyReader.idOf(key), selection) instanceof Content content) {
+                        && reader.read(index, KeyReader.idOf(key), selection, null) instanceof Content content) {
                     documents.add(document(key.userKey(), text(content.byName().getOrDefault(path, new byte[0]))));
                 }
             }

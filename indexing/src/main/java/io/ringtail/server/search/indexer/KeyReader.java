@@ -38,6 +38,9 @@ public final class KeyReader implements AutoCloseable {
     /** After so many reads that a writer has torn, the key is read under its lock. */
     private static final int UNLOCKED_TRIES_MAX = 2;
 
+    /** Bounds the work to see whether a large hash that lacks a field has come only in part. */
+    private static final int COUNTED_FIELDS_MAX = 1024;
+
     private static final String WHOLE_DOCUMENT = "$";
 
     /** The key cannot be read just now: this replica lacks a page of it, or a long command is at work on it. */
@@ -53,6 +56,10 @@ public final class KeyReader implements AutoCloseable {
     private final Key key = new Key();
     private final Record header = new Record();
     private final Consumer<KeyReader> whenClosed;
+
+    // Of the read that is under way.
+    private boolean looksForParts;
+    private boolean isPartial;
 
     KeyReader(Execution execution, int valueBytesMax, Consumer<KeyReader> whenClosed) {
         this.execution = execution;
@@ -70,9 +77,20 @@ public final class KeyReader implements AutoCloseable {
     /**
      * Null if the key is gone or has another type than the index wants.
      *
+     * @param partialKeys is told if this replica has only a part of the key. Null spares that test
      * @throws CommandException if what is selected is too large for this node's memory
      */
-    public @Nullable Content read(SearchIndex index, byte[] id, Selection selection) throws IOException {
+    public @Nullable Content read(SearchIndex index, byte[] id, Selection selection, @Nullable PartialKeys partialKeys)
+            throws IOException {
+        looksForParts = partialKeys != null;
+        Content content = readUntorn(index, id, selection);
+        if (partialKeys != null && isPartial) {
+            partialKeys.note(id, header.maxHlc());
+        }
+        return content;
+    }
+
+    private @Nullable Content readUntorn(SearchIndex index, byte[] id, Selection selection) throws IOException {
         key.set(index.entry().database(), id, Long.BYTES, id.length - Long.BYTES);
         boolean ignored = execution.begin(new ClientState());
         try {
@@ -109,6 +127,7 @@ public final class KeyReader implements AutoCloseable {
     }
 
     private @Nullable Content read(IndexDefinition definition, Selection selection) {
+        isPartial = false;
         CollectionType wanted = definition.isOnJson() ? CollectionType.JSON : CollectionType.HASH;
         if (!call.data().read(key, header, ValuePart.NONE) || header.collectionType() != wanted) {
             return null;
@@ -117,6 +136,8 @@ public final class KeyReader implements AutoCloseable {
         long expiryMillis = header.expireAtMillis() == 0 ? Long.MAX_VALUE : header.expireAtMillis();
         List<Content.Value> values = definition.isOnJson() ? readDocument(selection) : readHash(selection);
         if (values == null) {
+            // This is a pointer without its inode.
+            isPartial = true;
             return null;
         }
         long fieldMillis =
@@ -144,16 +165,20 @@ public final class KeyReader implements AutoCloseable {
             return null;
         }
         Fields fields = new Fields(call.limits().scratchSizeMax());
+        boolean hasAllNames = !selection.isWhole();
         if (selection.isWhole()) {
             hash.forEach(fields);
-            return fields.values;
-        }
-        for (String each : new LinkedHashSet<>(selection.names())) {
-            byte[] name = each.getBytes(StandardCharsets.UTF_8);
-            if (hash.fits(name.length) && hash.find(name, 0, name.length)) {
-                fields.element(name, 0, name.length, hash.valueArray(), hash.valueOffset(), hash.valueSize());
+        } else {
+            for (String each : new LinkedHashSet<>(selection.names())) {
+                byte[] name = each.getBytes(StandardCharsets.UTF_8);
+                if (hash.fits(name.length) && hash.find(name, 0, name.length)) {
+                    fields.element(name, 0, name.length, hash.valueArray(), hash.valueOffset(), hash.valueSize());
+                } else {
+                    hasAllNames = false;
+                }
             }
         }
+        isPartial = looksForParts && !hasAllNames && hash.lacksElements(COUNTED_FIELDS_MAX);
         return fields.values;
     }
 

@@ -1,11 +1,13 @@
 package io.ringtail.server.search.indexer;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.engine.changes.ChangePage;
 import io.ringtail.protocol.Printable;
 import io.ringtail.search.content.Content;
 import io.ringtail.search.content.DocumentId;
+import io.ringtail.search.content.Selection;
 import io.ringtail.search.index.LocalIndex;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.search.catalog.IndexPlacement;
@@ -40,6 +42,7 @@ public final class OpenIndex {
     private final SearchIndex index;
     private final LocalIndex local;
     private final ClusterNode node;
+    private final PartialKeys partialKeys = new PartialKeys();
 
     /**
      * The partitions in which it has a document for each key, as far as the change list is read. Replaced, not changed.
@@ -104,6 +107,19 @@ public final class OpenIndex {
     /** A search reads this before it asks what is unscanned. Its answer counts only if the number stays the same. */
     public int rescans() {
         return rescans;
+    }
+
+    /** A search reads this before it catches up. Its answer counts only if the number stays the same. */
+    public long partialKeyCount() {
+        return partialKeys.count();
+    }
+
+    /** Reads a key. It looks for missing parts if asked to, and unless the node is alone. */
+    public @Nullable Content read(KeyReader reader, byte[] id, Selection selection, boolean looksForParts)
+            throws IOException {
+        boolean looks =
+                looksForParts && !node.isAlone() && !node.options().flaws().contains(Flaw.PARTIAL_KEY_BELIEVED);
+        return reader.read(index, id, selection, looks ? partialKeys : null);
     }
 
     /** Only during its first scan may an index answer for keys that it has not seen yet, as in Redis. */
@@ -177,7 +193,7 @@ public final class OpenIndex {
         idleSeconds = 0;
         long nowMillis = node.clock().nowMillis();
         try {
-            Content content = reader.read(index, id, index.definition().indexed());
+            Content content = read(reader, id, index.definition().indexed(), /* looksForParts= */ true);
             local.update(id, content == null || isSkipped(content) ? null : content, nowMillis);
         } catch (KeyReader.UnreadableException e) {
             if (nowMillis - unreadable.computeIfAbsent(ByteBuffer.wrap(id), _ -> nowMillis) < UNREADABLE_MILLIS_MAX) {

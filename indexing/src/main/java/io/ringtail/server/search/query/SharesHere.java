@@ -56,6 +56,7 @@ public final class SharesHere {
             IndexPlacement placement,
             OpenIndex index,
             int rescans,
+            long partialKeyCount,
             double indexedShare,
             Consumer<Outcome> told) {}
 
@@ -92,6 +93,7 @@ public final class SharesHere {
                             placement,
                             index,
                             rescans,
+                            index.partialKeyCount(),
                             isLenient ? Math.min(indexedShare, 0.99) : 1,
                             told));
         }
@@ -154,6 +156,9 @@ public final class SharesHere {
             if (answer.length > threads.memory().valueBytesMax()) {
                 return new Share.Failed(threads.memory().refusal(answer.length));
             }
+            if (work.index.partialKeyCount() != work.partialKeyCount) {
+                return share.refused(Reason.BUSY, "keys have come only in part");
+            }
             return isOvertaken(ready, work) ? share.refused(Reason.BUSY, CHANGING) : new Share.Answered(answer);
         } catch (KeyReader.UnreadableException e) {
             return share.refused(Reason.BUSY, String.valueOf(e.getMessage()));
@@ -186,7 +191,8 @@ public final class SharesHere {
 
         @Override
         public @Nullable Content read(byte[] id, Selection selection) throws IOException {
-            return reader.read(index.index(), id, selection);
+            // Unless the store is ahead, the indexer has looked for missing parts already.
+            return index.read(reader, id, selection, mayBeAhead());
         }
 
         @Override
