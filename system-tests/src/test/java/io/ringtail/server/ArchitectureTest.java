@@ -359,10 +359,10 @@ class ArchitectureTest {
             Map.entry(
                     "server.search",
                     List.of("cluster.execution", "cluster.gossip", "cluster.memory", "cluster.node", "cluster.ring",
-                            "cluster.topology", "cluster.transport", "search.index", "search.schema",
-                            "server.command.service", "server.config", "server.job.wiring", "server.search.catalog",
-                            "server.search.command", "server.search.indexer", "server.search.query",
-                            "server.search.replica")),
+                            "cluster.topology", "cluster.transport", "engine", "engine.changes", "search.index",
+                            "search.schema", "server.command.service", "server.config", "server.job.wiring",
+                            "server.search.catalog", "server.search.command", "server.search.indexer",
+                            "server.search.query", "server.search.replica")),
             Map.entry(
                     "server.search.catalog",
                     List.of("cluster.node", "cluster.ring", "cluster.topology", "engine", "engine.changes",

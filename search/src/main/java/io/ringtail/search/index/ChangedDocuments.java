@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest change of each id since a refresh. The changes are numbered from 0. They lie in a few arrays, because they
- * live for a second: as objects they would double the pause of each collection. Confined to the indexer.
+ * live for a second: as objects they would lengthen each collection. Confined to the indexer.
  */
 final class ChangedDocuments {
 
