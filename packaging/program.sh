@@ -46,7 +46,8 @@ make_runtime() {
   # A class of Chronicle that Ringtail does not use refers to java.desktop, which is larger than the others together.
   # Lucene refers to jdk.incubator.vector, which the launcher does not enable.
   modules=$("$java_home/bin/jdeps" --multi-release "$min_java" --ignore-missing-deps --list-deps "$@" \
-    | sed -n 's:^ *\(\(java\|jdk\)\.[a-z.]*\).*:\1:p' | grep -vx -e java.desktop -e java.scripting -e jdk.incubator.vector \
+    | sed -n 's:^ *\(\(java\|jdk\)\.[a-z.]*\).*:\1:p' \
+    | grep -vx -e java.desktop -e java.scripting -e jdk.incubator.vector \
     | sort -u | paste -s -d ,)
   "$java_home/bin/jlink" --add-modules "$modules,jdk.jcmd" --output "$program/runtime" \
     --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-6
