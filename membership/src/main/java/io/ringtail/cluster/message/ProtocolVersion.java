@@ -77,6 +77,9 @@ public final class ProtocolVersion {
     /** From which on a topology may say that only owners vote, and may move all partitions of a member at once. */
     public static final int OWNERS_VOTE = 13;
 
+    /** From which on the rules of a user may have limits. */
+    public static final int USER_LIMITS = 13;
+
     /** From which on a tree may have a chain of deltas. */
     public static final int CHAINS = 13;
 

@@ -71,10 +71,11 @@ public record Eviction(long bytesMax, Policy policy) {
     /** Null leaves an option as it is. {@code noeviction} by itself takes the limit away. */
     Eviction with(@Nullable String size, @Nullable String policyName) {
         Policy next = policyName == null ? policy : Policy.of(policyName);
-        return new Eviction(size != null ? bytes(size) : next == Policy.NOEVICTION ? 0 : bytesMax, next);
+        return new Eviction(size != null ? bytes("maxmemory", size) : next == Policy.NOEVICTION ? 0 : bytesMax, next);
     }
 
-    private static long bytes(String text) {
+    /** Reads the size that an option of a keyspace has. */
+    static long bytes(String option, String text) {
         Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
         if (size.matches()) {
             long unit = (long) Math.pow(size.group(3).isEmpty() ? 1000 : 1024, " kmgt".indexOf(size.group(2)));
@@ -83,6 +84,6 @@ public record Eviction(long bytesMax, Policy policy) {
                 return count * unit;
             }
         }
-        throw new IllegalArgumentException("maxmemory '" + text + "' is no size such as 500mb");
+        throw new IllegalArgumentException(option + " '" + text + "' is no size such as 500mb");
     }
 }

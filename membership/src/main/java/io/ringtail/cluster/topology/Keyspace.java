@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
  * @param writeLevel unless a connection asks for another
  * @param sloppy whether healthy nodes stand in for replicas that are down, and count
  * @param conflict what becomes of writes that had not seen each other
+ * @param quotaBytes of one copy of its keys and values, beyond which writes that add are refused; 0 for no quota
  */
 public record Keyspace(
         String prefix,
@@ -19,19 +20,35 @@ public record Keyspace(
         ConsistencyLevel writeLevel,
         boolean sloppy,
         ConflictPolicy conflict,
-        Eviction eviction) {
+        Eviction eviction,
+        long quotaBytes) {
     public static final int MAX_REPLICATION_FACTOR = 15;
     public static final int MAX_PREFIX_SIZE = 255;
 
     public static final Keyspace DEFAULT = new Keyspace("", 3, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
 
     public Keyspace {
+        if (quotaBytes < 0) {
+            throw new IllegalArgumentException("quota is " + quotaBytes);
+        }
         if (prefix.length() > MAX_PREFIX_SIZE) {
             throw new IllegalArgumentException("a prefix of " + prefix.length() + " characters, the limit is " + MAX_PREFIX_SIZE);
         }
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)) {
             throw new IllegalArgumentException("the prefix of a keyspace has to be UTF-8, and this one is not");
         }
+    }
+
+    /** One without a quota. */
+    public Keyspace(
+            String prefix,
+            Replication replication,
+            ConsistencyLevel readLevel,
+            ConsistencyLevel writeLevel,
+            boolean sloppy,
+            ConflictPolicy conflict,
+            Eviction eviction) {
+        this(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, 0);
     }
 
     /** One that evicts nothing. */
@@ -67,11 +84,19 @@ public record Keyspace(
         return replication.count();
     }
 
+    public boolean hasQuota() {
+        return quotaBytes > 0;
+    }
+
+    public Keyspace withQuota(long bytes) {
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, bytes);
+    }
+
     public Keyspace withEviction(Eviction other) {
-        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, other);
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, other, quotaBytes);
     }
 
     public Keyspace withReplication(Replication other) {
-        return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict, eviction);
+        return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict, eviction, quotaBytes);
     }
 }

@@ -36,6 +36,8 @@ public final class KeyspaceSyntax {
         ConsistencyLevel writeLevel = defaults.writeLevel();
         boolean sloppy = defaults.sloppy();
         ConflictPolicy conflict = defaults.conflict();
+        // A quota is for one keyspace, so no other keyspace inherits it.
+        long quotaBytes = prefix.equals(defaults.prefix()) ? defaults.quotaBytes() : 0;
         String size = null;
         String policy = null;
         Set<String> seen = new HashSet<>();
@@ -56,15 +58,16 @@ public final class KeyspaceSyntax {
                 case "write-consistency" -> writeLevel = read(where, value, ConsistencyLevel::of);
                 case "maxmemory" -> size = value;
                 case "maxmemory-policy" -> policy = value;
+                case "quota" -> quotaBytes = Eviction.bytes(name, value);
                 case "conflict" -> conflict = read(where, value, ConflictPolicy::of);
                 default -> throw new IllegalArgumentException(where + "'" + words[i]
                         + "' is none of replication-factor quorum read-consistency write-consistency conflict"
-                        + " maxmemory maxmemory-policy");
+                        + " maxmemory maxmemory-policy quota");
             }
         }
         // No keyspace becomes a cache because another one is.
         Eviction eviction = (prefix.equals(defaults.prefix()) ? defaults.eviction() : Eviction.NONE).with(size, policy);
-        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction);
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, quotaBytes);
     }
 
     /** Reads only the prefix. */

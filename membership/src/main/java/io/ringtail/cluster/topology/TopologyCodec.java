@@ -31,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  *   behind a replication factor: changes (1) · [ replication factor · ends the keyspace (1) ]
  *   keyspace  = … · maxmemory (8) · policy (1)
  *   at the end: recounts (1)
- *   in version 13, which is written while only owners vote, more than 256 partitions move, or there is a catalog, all
- * of the above, and:
- *   at the end: flags (1): 1 if only owners vote, 2 if a catalog follows · [ catalog ]
+ *   in version 13, which is written while only owners vote, more than 256 partitions move, or there is a catalog or a
+ *   quota, all of the above, and:
+ *   at the end: flags (1): 1 if only owners vote, 2 if a catalog follows, 4 if quotas follow · [ catalog ]
+ *               · [ quota (8) of each keyspace ]
  * </pre>
  *
  * Versions are those of the protocol between nodes. A text is a varint of its size and its
@@ -63,6 +64,7 @@ public final class TopologyCodec {
 
     private static final int ONLY_OWNERS_VOTE = 1;
     private static final int HAS_CATALOG = 2;
+    private static final int HAS_QUOTAS = 4;
 
     private TopologyCodec() {}
 
@@ -72,6 +74,7 @@ public final class TopologyCodec {
      */
     public static int versionOf(Topology topology) {
         if (topology.onlyOwnersVote()
+                || hasQuotas(topology)
                 || topology.catalog().version() > 0
                 || topology.transition().moves().size() > Transition.MAX_MOVES) {
             return VERSION;
@@ -87,6 +90,10 @@ public final class TopologyCodec {
             return VERSION_WITHOUT_SIBLINGS;
         }
         return topology.transition().equals(Transition.NONE) ? VERSION_SETTLED : VERSION_WITHOUT_DATACENTERS;
+    }
+
+    private static boolean hasQuotas(Topology topology) {
+        return topology.keyspaces().stream().anyMatch(Keyspace::hasQuota);
     }
 
     public static void write(MessageWriter out, Topology topology) {
@@ -135,9 +142,13 @@ public final class TopologyCodec {
         }
         if (version == VERSION) {
             boolean hasCatalog = topology.catalog().version() > 0;
-            out.writeByte((topology.onlyOwnersVote() ? ONLY_OWNERS_VOTE : 0) | (hasCatalog ? HAS_CATALOG : 0));
+            out.writeByte((topology.onlyOwnersVote() ? ONLY_OWNERS_VOTE : 0) | (hasCatalog ? HAS_CATALOG : 0)
+                    | (hasQuotas(topology) ? HAS_QUOTAS : 0));
             if (hasCatalog) {
                 topology.catalog().write(out);
+            }
+            if (hasQuotas(topology)) {
+                topology.keyspaces().forEach(keyspace -> out.writeLong(keyspace.quotaBytes()));
             }
         }
     }
@@ -325,11 +336,16 @@ public final class TopologyCodec {
         List<String> ringNames = withDatacenters ? rings.stream().map(DatacenterRing::datacenter).toList() : null;
         Transition transition =
                 version == VERSION_SETTLED ? Transition.NONE : readTransition(in, version, members, ringNames);
-        Topology read = new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings,
-                transition.withRecounts(version >= VERSION_WITHOUT_MARK && in.readBoolean()));
-        int flags = version == VERSION ? in.readVarint(ONLY_OWNERS_VOTE | HAS_CATALOG) : 0;
-        return read.withOnlyOwnersVoting((flags & ONLY_OWNERS_VOTE) != 0)
-                .withCatalog((flags & HAS_CATALOG) == 0 ? IndexCatalog.EMPTY : IndexCatalog.read(in));
+        boolean recounts = version >= VERSION_WITHOUT_MARK && in.readBoolean();
+        int flags = version == VERSION ? in.readVarint(ONLY_OWNERS_VOTE | HAS_CATALOG | HAS_QUOTAS) : 0;
+        IndexCatalog catalog = (flags & HAS_CATALOG) == 0 ? IndexCatalog.EMPTY : IndexCatalog.read(in);
+        if ((flags & HAS_QUOTAS) != 0) {
+            keyspaces.replaceAll(keyspace -> keyspace.withQuota(in.readLong()));
+        }
+        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings,
+                        transition.withRecounts(recounts))
+                .withOnlyOwnersVoting((flags & ONLY_OWNERS_VOTE) != 0)
+                .withCatalog(catalog);
     }
 
     public static void writeMember(MessageWriter out, Member member) {

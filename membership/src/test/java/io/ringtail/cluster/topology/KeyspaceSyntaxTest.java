@@ -67,4 +67,15 @@ class KeyspaceSyntaxTest {
                 + (keyspace.eviction().equals(Eviction.NONE) ? "" : " maxmemory " + keyspace.eviction().bytesMax()
                         + " maxmemory-policy " + keyspace.eviction().policy().text());
     }
+
+    @Test
+    void aQuotaStaysWithItsKeyspaceAndIsNotInherited() {
+        Keyspace limited = KeyspaceSyntax.parse("\"\" quota 10gb", Keyspace.DEFAULT);
+        assertThat(KeyspaceSyntax.parse("\"\" quorum sloppy", limited).quotaBytes()).isEqualTo(10L << 30);
+        assertThat(limited.withReplication(Replication.of(1)).withEviction(Eviction.NONE).hasQuota()).isTrue();
+        assertThat(KeyspaceSyntax.parse("other:", limited).hasQuota()).isFalse();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> KeyspaceSyntax.parse("p: quota -1", limited))
+                .withMessageContaining("quota '-1'");
+    }
 }

@@ -122,6 +122,20 @@ class TopologyCodecTest {
         assertThat(encode(named.next(List.of(nowhere), named.owners(), named.keyspaces()))[1]).isEqualTo((byte) 1);
     }
 
+    @Test
+    void onlyAQuotaBringsVersion13AndItsBytes() {
+        Member member = new Member(7, "h", 1, 1, 1, "");
+        Keyspace limited = KeyspaceSyntax.parse("p: quota 1kb", Keyspace.DEFAULT);
+        Topology topology = Topology.alone(1, "c", member, 4, List.of(Keyspace.DEFAULT, limited));
+        byte[] bytes = encode(topology);
+        assertThat(bytes[1]).isEqualTo((byte) 13);
+        assertThat(java.util.HexFormat.of().formatHex(bytes)).endsWith("04" + "0000000000000000" + "0000000000000400");
+        assertThat(decode(bytes, bytes.length)).isEqualTo(topology);
+
+        Keyspace lifted = KeyspaceSyntax.parse("p: quota 0", limited);
+        assertThat(encode(Topology.alone(1, "c", member, 4, List.of(Keyspace.DEFAULT, lifted)))[1]).isEqualTo((byte) 1);
+    }
+
     /** The example of docs/formats/topology.md. */
     @Test
     void theBytesAreThoseOfTheSpecification() {

@@ -174,6 +174,9 @@ public final class RingCommands {
             fields.add("maxmemory", keyspace.eviction().bytesMax())
                     .add("maxmemory-policy", keyspace.eviction().policy().text());
         }
+        if (keyspace.hasQuota()) {
+            fields.add("quota", keyspace.quotaBytes());
+        }
         return fields;
     }
 
