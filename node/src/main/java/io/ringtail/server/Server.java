@@ -9,6 +9,7 @@ import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.Indexing;
 import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.Quotas;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Setting;
@@ -88,6 +89,7 @@ public final class Server implements AutoCloseable {
                 new WaitQueues(),
                 new Pause(),
                 new Indexing(),
+                new Quotas(data),
                 new Metrics(),
                 new SlowLog(),
                 new LatencyEvents(),

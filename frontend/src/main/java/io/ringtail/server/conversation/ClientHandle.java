@@ -31,6 +31,7 @@ final class ClientHandle implements Connection {
     final Pipeline pipeline;
     final Output output;
     final ClientBuffers buffers;
+    final Pacer pacer;
 
     private final EventLoopContext loop;
     private final Wire wire;
@@ -51,6 +52,7 @@ final class ClientHandle implements Connection {
         pipeline.poolReplies(wire.allocator());
         output = new Output(loop, wire, session, pipeline);
         buffers = new ClientBuffers(loop, session, input, pipeline, output, target);
+        pacer = new Pacer(loop.turns, session, input, pipeline);
     }
 
     /** Makes the client known to the server. On the event loop, as is {@link #closed}. */

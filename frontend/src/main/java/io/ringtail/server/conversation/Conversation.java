@@ -97,6 +97,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     public void released() {
         session.endTransaction();
         loop.services.messaging().forget(session);
+        loop.services.security().logins().end(session);
     }
 
     private boolean takesRequests() {
@@ -214,11 +215,11 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     private void run(Request request) {
         String refusal = request.refusal();
-        if (refusal == null) {
+        if (refusal != null) {
+            pipeline.replies().refuseRequest(refusal);
+        } else if (!handle.pacer.holdsBack(request)) {
             pipeline.run(request);
             afterJob();
-        } else {
-            pipeline.replies().refuseRequest(refusal);
         }
     }
 
@@ -348,7 +349,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
                 isInBacklog = true;
                 loop.turns.backlog.add(serveFromBacklog);
             }
-            if (pipeline.holdsMany()) {
+            if (pipeline.replies().holdsMany()) {
                 wire.reads(false);
             }
             watchReading();
@@ -440,7 +441,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
                 && !isStalled
                 && !(hasMoreToServe && input.isFarBehind() && mayAnswer())
                 && !input.awaitsMemory()
-                && !pipeline.holdsMany()
+                && !pipeline.replies().holdsMany()
                 && !hasInputEnded
                 && wire.mayRead()) {
             wire.reads(true);

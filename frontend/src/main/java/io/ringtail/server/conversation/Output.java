@@ -39,7 +39,7 @@ final class Output {
 
     /** Without the replies of this turn. */
     private long unsentBytes() {
-        return pushed.bytes() + pipeline.heldBytes() + wire.pendingBytes();
+        return pushed.bytes() + pipeline.replies().heldBytes() + wire.pendingBytes();
     }
 
     long allBytes() {

@@ -34,7 +34,7 @@ public sealed interface JobState {
         IN_LINE,
         /** A moment has to pass, or {@code CLIENT PAUSE} has to end. */
         POSTPONED,
-        /** It writes, and the {@link WriteGate} is closed. */
+        /** It writes, and the {@link WriteGate} is closed; or its user is over its rate. */
         THROTTLED,
         /** It needs a thread that may wait for the disk. */
         FOR_WORKER

@@ -275,7 +275,7 @@ public final class Listener {
             keepAlive(channel);
         }
         Session session = serve(channel, isOpen, socketPath);
-        session.principal(accounts.defaultAccount());
+        services.security().logins().begin(session, isOpen);
         if (reserved.isForClusterClients(channel.localAddress())) {
             session.state().answeredTokens(services.maps()::ownTokens);
         }

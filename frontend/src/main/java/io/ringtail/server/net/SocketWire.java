@@ -18,6 +18,7 @@ import io.ringtail.server.conversation.Conversation;
 import io.ringtail.server.conversation.EventLoopContext;
 import io.ringtail.server.conversation.Wire;
 import io.ringtail.server.loop.Addresses;
+import io.ringtail.server.security.Logins;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
 
     private final Channel channel;
     private final Sessions sessions;
+    private final Logins logins;
     private final Conversation conversation;
     private final ReadingWatch reading;
     /** Null where bytes have to pass the channel: with TLS, and without epoll. */
@@ -47,6 +49,7 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
         boolean isPlain = channel.pipeline().get(TlsGate.class) == null;
         socket = isPlain && channel instanceof UnixChannel unix && unix.fd() instanceof Socket own ? own : null;
         sessions = context.services.sessions();
+        logins = context.services.security().logins();
         conversation = new Conversation(context, this, authenticated);
         reading = new ReadingWatch(channel, conversation::answerOn);
     }
@@ -66,6 +69,7 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
         if (!wasActive) {
             // Gone before it was there: the place taken for it is given back here.
             sessions.leave();
+            logins.end(session());
         }
     }
 

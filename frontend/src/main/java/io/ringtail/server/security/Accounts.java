@@ -42,6 +42,14 @@ public final class Accounts {
         return List.copyOf(byName.values());
     }
 
+    /** The users that have a limit, sorted by name. */
+    public List<Account.Use> limited() {
+        return byName.values().stream()
+                .filter(account -> account.user().limits().isAnySet())
+                .map(account -> account.use(System.nanoTime()))
+                .toList();
+    }
+
     /** @param isLate whether this node may have let clients in after the other nodes had made the change */
     void put(String name, User user, boolean isLate) {
         Account account = byName.putIfAbsent(name, new Account(name, user));

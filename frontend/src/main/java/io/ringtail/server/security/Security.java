@@ -50,6 +50,7 @@ public final class Security {
     private final CommandTable table;
     private final boolean isStored;
     private final Accounts accounts;
+    private final Logins logins;
     private final Users users;
     private final DenialLog log;
     private final Tls tls;
@@ -67,10 +68,11 @@ public final class Security {
         this.table = table;
         isStored = !file.equals(SmallFile.NONE);
         accounts = new Accounts(sessions, table);
+        logins = new Logins(accounts);
         log = new DenialLog(configuration);
         tls = new Tls(configuration);
         nodePasswords = new NodePasswords(configuration, table, accounts, tls);
-        users = new Users(configuration, table, accounts, file, this::announce, nodePasswords, this::allKnowDatabases);
+        users = new Users(configuration, table, accounts, file, this::announce, nodePasswords, this::allSpeak);
     }
 
     /** Called once for each event loop, before the node starts. */
@@ -91,6 +93,10 @@ public final class Security {
 
     public Accounts accounts() {
         return accounts;
+    }
+
+    public Logins logins() {
+        return logins;
     }
 
     public Users users() {
@@ -177,7 +183,7 @@ public final class Security {
         if (!command.has(CommandFlag.SCRIPT) || !(session.principal() instanceof Account account)) {
             return null;
         }
-        if (account.user().restrictsDatabases() && !allKnowDatabases()) {
+        if (account.user().restrictsDatabases() && !allSpeak(ProtocolVersion.JOBS)) {
             return Users.DATABASES_NEED_UPGRADE;
         }
         return account.isRestricted() && hasOldMembers() ? UPGRADE_FIRST : null;
@@ -279,8 +285,8 @@ public final class Security {
         return exchange != null && exchange.hasOldMembers();
     }
 
-    private boolean allKnowDatabases() {
-        return exchange == null || exchange.allKnowDatabases();
+    private boolean allSpeak(int version) {
+        return exchange == null || exchange.allSpeak(version);
     }
 
     public void checkAllUpgraded() {

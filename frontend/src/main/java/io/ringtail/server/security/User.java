@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param hashes SHA-256 of each password, in hexadecimal digits
  * @param selectors the first one has the rules outside of parentheses
  * @param permissions the selectors as rules
+ * @param limits are not among the permissions, because they concern only the node of the client
  */
-public record User(List<String> flags, List<String> hashes, List<Selector> selectors, String permissions) {
+public record User(
+        List<String> flags, List<String> hashes, List<Selector> selectors, String permissions, UserLimits limits) {
     /** What the connections of a deleted user may do until they are closed. */
-    static final User NOBODY = new User(List.of("off"), List.of(), List.of(new Selector(false)), "-@all");
+    static final User NOBODY =
+            new User(List.of("off"), List.of(), List.of(new Selector(false)), "-@all", UserLimits.NONE);
 
     static String hash(byte[] password) {
         try {
@@ -77,6 +80,6 @@ public record User(List<String> flags, List<String> hashes, List<Selector> selec
     /** Rules that make the same user. */
     public String text() {
         return String.join(" ", flags) + hashes.stream().map(hash -> " #" + hash).collect(Collectors.joining())
-                + " " + permissions;
+                + " " + permissions + limits.text();
     }
 }

@@ -96,9 +96,9 @@ final class UserExchange implements Announcer.Table<String> {
         });
     }
 
-    /** Whether every member can read a rule about databases. */
-    boolean allKnowDatabases() {
-        return links.node().allSpeak(ProtocolVersion.JOBS);
+    /** Whether every member can read the rules that came with a version of the protocol. */
+    boolean allSpeak(int version) {
+        return links.node().allSpeak(version);
     }
 
     boolean hasOldMembers() {

@@ -32,6 +32,7 @@ final class UserRules {
     private boolean isEnabled;
     private boolean needsPassword = true;
     private String payloadFlag = "";
+    private UserLimits limits = UserLimits.NONE;
 
     /** @param hasAllChannels whether a new selector has them */
     UserRules(CommandTable table, boolean hasAllChannels) {
@@ -138,8 +139,15 @@ final class UserRules {
             case "reset" -> {
                 applyAll(List.of("off", "resetpass", "sanitize-payload", "clearselectors"), source);
                 selectors.set(0, new Selector(hasAllChannels));
+                limits = UserLimits.NONE;
             }
-            default -> applyByPrefix(rule, source);
+            default -> {
+                if (UserLimits.isRule(lower)) {
+                    limits = limits.with(lower);
+                } else {
+                    applyByPrefix(rule, source);
+                }
+            }
         }
     }
 
@@ -191,7 +199,7 @@ final class UserRules {
         List<String> flags = words((isEnabled ? "on " : "off ") + (needsPassword ? "" : "nopass ") + payloadFlag);
         String permissions = selectors.getFirst().text()
                 + selectors.stream().skip(1).map(each -> " (" + each.text() + ")").collect(Collectors.joining());
-        User user = new User(flags, List.copyOf(hashes), List.copyOf(selectors), permissions);
+        User user = new User(flags, List.copyOf(hashes), List.copyOf(selectors), permissions, limits);
         checkSize(user.text().length());
         return user;
     }

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +35,8 @@ public final class Users {
     static final String DATABASES_NEED_UPGRADE = "ERR rules about databases need version " + ProtocolVersion.JOBS
             + " of the protocol between nodes, and a member is older: upgrade it first";
 
+    private static final String LIMITS_NEED_UPGRADE = "ERR maxclients and maxrate need version "
+            + ProtocolVersion.USER_LIMITS + " of the protocol between nodes, and a member is older: upgrade it first";
     private static final Logger LOG = LoggerFactory.getLogger(Users.class);
 
     private final Configuration configuration;
@@ -44,27 +46,31 @@ public final class Users {
     private final ConfiguredUsers configured;
     private final Consumer<String> announce;
     private final NodePasswords nodePasswords;
-    /** An older member could not read a rule about databases, and would then learn of no user any more. */
-    private final BooleanSupplier mayShareDatabaseRules;
+    /** An older member could not read a newer rule, and would then learn of no user any more. */
+    private final IntPredicate allSpeak;
     private volatile Credentials credentials = Credentials.NONE;
 
     Users(Configuration configuration, CommandTable table, Accounts accounts, SmallFile file,
-            Consumer<String> announce, NodePasswords nodePasswords, BooleanSupplier mayShareDatabaseRules) {
+            Consumer<String> announce, NodePasswords nodePasswords, IntPredicate allSpeak) {
         this.configuration = configuration;
         this.table = table;
         this.accounts = accounts;
         this.file = file;
         this.announce = announce;
         this.nodePasswords = nodePasswords;
-        this.mayShareDatabaseRules = mayShareDatabaseRules;
+        this.allSpeak = allSpeak;
         configured = new ConfiguredUsers(configuration, table);
     }
 
     private void checkMayShare(List<Credential> changes) {
-        if (!mayShareDatabaseRules.getAsBoolean()
+        if (!allSpeak.test(ProtocolVersion.JOBS)
                 && changes.stream()
                         .anyMatch(each -> each.isUser() && UserRules.parse(table, each.text()).restrictsDatabases())) {
             throw new CommandException(DATABASES_NEED_UPGRADE);
+        }
+        if (!allSpeak.test(ProtocolVersion.USER_LIMITS) && changes.stream()
+                .anyMatch(each -> each.isUser() && UserRules.parse(table, each.text()).limits().isAnySet())) {
+            throw new CommandException(LIMITS_NEED_UPGRADE);
         }
     }
 

@@ -3,6 +3,7 @@ package io.ringtail.server.cache;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.watch.KeySizes;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.service.OwnShare;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node may keep its part of the limit, or all that the other nodes leave, whichever is more. So keys that crowd
  * into one slot can use the whole limit, and a node never empties its share because another node is late.
+ *
+ * <p>The walk that measures also measures the keyspaces that have a quota, for {@link QuotaUse}.
  *
  * <p>Confined to its own thread, except {@link #look} and {@link #close}.
  */
@@ -41,6 +45,8 @@ public final class Evictor implements AutoCloseable {
     private static final int REST_WHEN_FULL = 2;
     private static final int REST = 10;
     private static final int MANY_CHANGES_MIN = 20_000;
+    /** Fields of hashes expire without a change of the store, so a size that refuses writes is not trusted longer. */
+    private static final int EXCEEDED_HOLDS_MILLIS = 2_000;
     /** Of {@code memory-limit}, one part in so many is for the table of recent use. */
     private static final int TABLE_SHARE = 64;
 
@@ -52,15 +58,18 @@ public final class Evictor implements AutoCloseable {
     private final ClusterNode node;
     private final OwnCommands commands;
     private final CacheUse use;
+    private final QuotaUse quotaUse;
     private final KeySizes sizes;
     private final Chore chore = new Chore("eviction", this::round);
     private final Map<String, Measurement> measured = new HashMap<>();
     private @Nullable Basis basis;
     private long firstExpiryMillis;
+    private long measuredMillis;
     private long walkedKeys;
     private long roundChangeCount;
     private long roundEpoch;
     private long dueNanos = System.nanoTime();
+    private long dueOverQuotaNanos = dueNanos;
 
     public Evictor(Services services, ClusterNode node, Survey survey, OwnCommands commands) {
         this.services = services;
@@ -68,22 +77,28 @@ public final class Evictor implements AutoCloseable {
         this.commands = commands;
         metrics = services.metrics();
         use = new CacheUse(metrics, survey);
+        quotaUse = new QuotaUse(node, survey, services.quotas());
         sizes = node.keySizes();
     }
 
-    /** Begins to work if a keyspace has a policy. Does not block. */
+    /** Begins to work if a keyspace has a policy or a quota. Does not block. */
     public void look() {
+        quotaUse.look();
         if (node.ring().topology().keyspaces().stream().anyMatch(Evictor::isFollowed)) {
             chore.wake();
         }
     }
 
     private static boolean isFollowed(Keyspace keyspace) {
-        return keyspace.eviction().isOn() || keyspace.eviction().policy().goesByUse();
+        return keyspace.eviction().isOn() || keyspace.eviction().policy().goesByUse() || keyspace.hasQuota();
     }
 
     private List<Keyspace> caches(Ring ring) {
         return ring.topology().keyspaces().stream().filter(each -> each.eviction().isOn() && node.isMember()).toList();
+    }
+
+    private List<Keyspace> withQuota(Ring ring) {
+        return ring.topology().keyspaces().stream().filter(each -> each.hasQuota() && node.isMember()).toList();
     }
 
     private long round() {
@@ -91,7 +106,8 @@ public final class Evictor implements AutoCloseable {
         List<Keyspace> caches = caches(share.ring());
         // A policy without a limit evicts nothing, but OBJECT FREQ tells what it counts.
         followUse(share.ring().topology().keyspaces());
-        if (caches.isEmpty()) {
+        if (caches.isEmpty() && withQuota(share.ring()).isEmpty()) {
+            quotaUse.measured(Map.of());
             measured.clear();
             basis = null;
             publish();
@@ -103,6 +119,7 @@ public final class Evictor implements AutoCloseable {
             roundEpoch = share.ring().epoch();
             measure(share, caches);
             long tookNanos = System.nanoTime() - startNanos;
+            dueOverQuotaNanos = tookNanos * REST_WHEN_FULL + System.nanoTime();
             dueNanos = tookNanos * evict(share) + System.nanoTime();
         }
         return LOOK_MILLIS;
@@ -111,6 +128,7 @@ public final class Evictor implements AutoCloseable {
     /** Many writes end a rest: they may fill a cache, and a walk costs little beside them. */
     private boolean isDue(OwnShare share) {
         return System.nanoTime() - dueNanos >= 0
+                || (services.quotas().isAnyExceeded() && System.nanoTime() - dueOverQuotaNanos >= 0)
                 || share.ring().epoch() != roundEpoch
                 || sizes.changeCount() - roundChangeCount > Math.max(MANY_CHANGES_MIN, walkedKeys);
     }
@@ -134,7 +152,9 @@ public final class Evictor implements AutoCloseable {
 
     private void measure(OwnShare share, List<Keyspace> caches) {
         Basis now = new Basis(sizes.changeCount(), share.ring().epoch(), caches.stream().map(share::part).toList());
-        if (now.equals(basis) && node.clock().nowMillis() < firstExpiryMillis) {
+        long nowMillis = node.clock().nowMillis();
+        boolean isOld = services.quotas().isAnyExceeded() && nowMillis - measuredMillis > EXCEEDED_HOLDS_MILLIS;
+        if (now.equals(basis) && nowMillis < firstExpiryMillis && !isOld) {
             return;
         }
         basis = null;
@@ -142,16 +162,27 @@ public final class Evictor implements AutoCloseable {
         walkedKeys = 0;
         measured.clear();
         caches.forEach(cache -> measured.put(cache.prefix(), new Measurement(cache)));
+        Topology topology = share.ring().topology();
+        List<Keyspace> limited = withQuota(share.ring());
+        Map<String, PartitionSizes> found = limited.stream()
+                .collect(Collectors.toMap(Keyspace::prefix, _ -> new PartitionSizes(topology.partitions())));
         walk(share, (key, record, bytes) -> {
             walkedKeys++;
             Measurement cache = of(measured, share, key);
             if (cache != null) {
                 cache.add(key, record, bytes);
-                if (record.expireAtMillis() != 0) {
-                    firstExpiryMillis = Math.min(firstExpiryMillis, record.expireAtMillis());
-                }
+            }
+            PartitionSizes ofQuota = found.isEmpty() ? null : found.get(share.keyspace(key).prefix());
+            if (ofQuota != null) {
+                ofQuota.add(topology.partitionOf(key.token()), bytes);
+            }
+            if ((cache != null || ofQuota != null) && record.expireAtMillis() != 0) {
+                firstExpiryMillis = Math.min(firstExpiryMillis, record.expireAtMillis());
             }
         });
+        quotaUse.measured(limited.stream().collect(Collectors.toMap(Keyspace::prefix, keyspace ->
+                Objects.requireNonNull(found.get(keyspace.prefix())).report(each -> share.isReplica(keyspace, each)))));
+        measuredMillis = nowMillis;
         basis = now;
         publish();
     }
@@ -208,6 +239,7 @@ public final class Evictor implements AutoCloseable {
 
     @Override
     public void close() {
+        quotaUse.close();
         chore.close();
     }
 }

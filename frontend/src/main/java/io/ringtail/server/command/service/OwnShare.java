@@ -33,6 +33,14 @@ public record OwnShare(Ring ring, Liveness liveness, long selfId) {
                 / (double) partitions;
     }
 
+    /** Whether this node is a replica of a partition, first or not. A replica that is still being filled is none. */
+    public boolean isReplica(Keyspace keyspace, int partition) {
+        ReplicaSet replicas = ring.replicasOf(keyspace, partition);
+        return IntStream.of(replicas.preference())
+                .limit(replicas.countBefore())
+                .anyMatch(index -> ring.topology().members().get(index).id() == selfId);
+    }
+
     private boolean isFirst(ReplicaSet replicas) {
         for (int i = 0; i < replicas.countBefore(); i++) {
             long id = ring.topology().members().get(replicas.preference()[i]).id();

@@ -38,6 +38,7 @@ public record Services(
         WaitQueues waiting,
         Pause pause,
         Indexing indexing,
+        Quotas quotas,
         Metrics metrics,
         SlowLog slowLog,
         LatencyEvents latencyEvents,

@@ -31,7 +31,8 @@ public final class Survey {
         KEY_USE,
         STEP_BACK,
         CONDITION,
-        LAST_BACKUP
+        LAST_BACKUP,
+        QUOTA_BYTES
     }
 
     private final ClusterNode node;

@@ -112,8 +112,11 @@ final class CommandChecks {
 
     private JobState checkClient(Job job, Session session, ReplyWriter reply) {
         Command command = job.command();
-        if (!session.isAuthenticated() && !command.has(CommandFlag.NO_AUTH)) {
-            return reject(job, command, reply, "NOAUTH Authentication required.");
+        if (!session.isAuthenticated()
+                && !command.has(CommandFlag.NO_AUTH)
+                && services.security().logins().refusal(session, "NOAUTH Authentication required.")
+                        instanceof String error) {
+            return reject(job, command, reply, error);
         }
         String refusal = session.isRestricted() ? services.security().refusal(session, command, job.request()) : null;
         if (refusal != null) {
@@ -145,6 +148,14 @@ final class CommandChecks {
         if (writes || queued != null || command.has(CommandFlag.SCRIPT)) {
             WriteKind kind = kinds.of(job);
             job.client().intent.kind(kind);
+            // A job that has begun was checked then. Its parts, which have no session, must not be refused one by one.
+            if (writes
+                    && services.quotas().isAnyExceeded()
+                    && session != null
+                    && !job.isAnnounced()
+                    && refusalByQuota(job) instanceof String overQuota) {
+                return reject(job, command, reply, overQuota);
+            }
             boolean mayAdd = writes || queued == null;
             if (mayAdd && open == null && !job.isAnnounced() && services.data().asksToWait(kind)) {
                 return Wait.POSTPONED;
@@ -182,6 +193,15 @@ final class CommandChecks {
             return runner.fail(job, command, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
         }
         return JobState.READY;
+    }
+
+    private @Nullable String refusalByQuota(Job job) {
+        QueuedTransaction queued = job.queued();
+        String refusal = services.quotas().refusal(job.command(), job.request());
+        for (int i = 0; refusal == null && queued != null && i < queued.count(); i++) {
+            refusal = services.quotas().refusal(queued.command(i), queued.request(i));
+        }
+        return refusal;
     }
 
     private boolean awaitsIndexer(Job job) {

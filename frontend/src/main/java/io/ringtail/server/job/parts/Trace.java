@@ -45,9 +45,11 @@ public final class Trace implements Parts {
             return "ERR " + command.fullName()
                     + " cannot be traced: only commands that read or write the keys they name can";
         }
-        return session == null || !command.takes(traced.count())
-                ? null
-                : services.security().refusal(session, command, traced);
+        if (session == null || !command.takes(traced.count())) {
+            return null;
+        }
+        String denial = services.security().refusal(session, command, traced);
+        return denial == null ? services.quotas().refusal(command, traced) : denial;
     }
 
     @Override

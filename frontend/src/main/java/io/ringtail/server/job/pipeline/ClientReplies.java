@@ -241,11 +241,11 @@ public final class ClientReplies implements HeldReply.Owner {
         return held.isEmpty();
     }
 
-    boolean holdsMany() {
+    public boolean holdsMany() {
         return held.size() > MANY;
     }
 
-    long heldBytes() {
+    public long heldBytes() {
         return heldBytes;
     }
 

@@ -90,14 +90,20 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
 
     /** Takes a connection's next request, which may lie in its decoder. */
     public void run(Request request) {
-        Job job = head;
-        if (job == null) {
-            job = Job.of(Objects.requireNonNull(session));
-            take(job);
-        }
+        advance(begin(request));
+    }
+
+    /** Takes a request in memory of its own without starting it. Returns the step that starts it, in a later turn. */
+    public Runnable holdBack(Request request) {
+        begin(request).stopAt(Wait.THROTTLED);
+        return () -> runAgainIf(Wait.THROTTLED);
+    }
+
+    private Job begin(Request request) {
+        Job job = head == null ? take(Job.of(Objects.requireNonNull(session))) : head;
         job.begin(request);
         client.nextCommand();
-        advance(job);
+        return job;
     }
 
     /** Takes a job that has no session. */
@@ -108,10 +114,11 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         advance(job);
     }
 
-    private void take(Job job) {
+    private Job take(Job job) {
         head = job;
         job.runsAt(this);
         client.runs(job.findings());
+        return job;
     }
 
     private void advance(Job job) {
@@ -442,10 +449,6 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         return state() == Stage.ON_WORKER ? 0 : writer.size();
     }
 
-    public long heldBytes() {
-        return replies.heldBytes();
-    }
-
     /** Of the requests of jobs that wait. */
     public long requestBytes() {
         return lanes.bytes() + (head == null || isFree() || head.queued() != null ? 0 : head.bytes());
@@ -457,10 +460,6 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
 
     public boolean holdsNothing() {
         return replies.holdsNothing() && !replies.hasGapsInTurn();
-    }
-
-    public boolean holdsMany() {
-        return replies.holdsMany();
     }
 
     /** Gives back memory that an idle client does not need. */

@@ -14,6 +14,7 @@ import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.MonitorFeed;
+import io.ringtail.server.job.run.ScriptAbort;
 import io.ringtail.server.job.run.WriteKinds;
 import io.ringtail.server.script.LoggingHost;
 import io.ringtail.server.security.Security;
@@ -156,6 +157,9 @@ abstract class ScriptCalls implements LoggingHost {
 
     /** In a cluster the replicas decide at the commit. A refusal ends the script, and drops its changes. */
     private void checkRoom(Call call, Command command, Request called) {
+        if (services.quotas().refusal(command, called) instanceof String overQuota) {
+            throw new ScriptAbort(overQuota);
+        }
         WriteKind kind = WriteKinds.inScript(command, invocation.mayAddWhenFull(hasWritten));
         writtenBytes += WriteKinds.bytesOf(called);
         String refusal = call.execution().isDistributed() ? null : services.data().writeRefusal(kind, writtenBytes);

@@ -226,7 +226,7 @@ class PipelineTest {
     void allMemoryIsCountedBack() {
         assertThat(owners.lanes).isEmpty();
         assertThat(pipeline.requestBytes()).isZero();
-        assertThat(pipeline.heldBytes()).isZero();
+        assertThat(pipeline.replies().heldBytes()).isZero();
         assertThat(pipeline.holdsNothing()).isTrue();
         assertThat(allocator.metric().usedHeapMemory()).isZero();
     }
@@ -277,7 +277,7 @@ class PipelineTest {
         answer(2);
 
         assertThat(replies).isEmpty();
-        assertThat(pipeline.heldBytes()).isPositive();
+        assertThat(pipeline.replies().heldBytes()).isPositive();
         assertThat(pipeline.requestBytes()).isPositive();
         answer(1);
         assertThat(replies).containsExactly("ping", "incr 1", "get 3", "incr 2", "incr 1", "ping", "get 4");
@@ -291,7 +291,7 @@ class PipelineTest {
         settle();
 
         assertThat(replies).containsExactly("ping", large);
-        assertThat(pipeline.heldBytes()).isLessThan(1000);
+        assertThat(pipeline.replies().heldBytes()).isLessThan(1000);
         answer(2);
         assertThat(replies).containsExactly("ping", large, "get 3", "incr 2", "get 4");
     }

@@ -141,7 +141,14 @@ final class AclCommands {
         User user = account.user();
         Fields fields = new Fields().add("flags", new LinkedHashSet<>(user.flags())).add("passwords", user.hashes());
         List<Fields> others = user.selectors().stream().skip(1).map(each -> describe(each, new Fields())).toList();
-        describe(user.selectors().getFirst(), fields).add("selectors", others).writeTo(reply);
+        describe(user.selectors().getFirst(), fields).add("selectors", others);
+        if (user.limits().clientsMax() > 0) {
+            fields.add("maxclients", user.limits().clientsMax());
+        }
+        if (user.limits().commandsPerSecondMax() > 0) {
+            fields.add("maxrate", user.limits().commandsPerSecondMax());
+        }
+        fields.writeTo(reply);
     }
 
     /** Clients of Redis know no field for databases, so only a selector that lacks some has it. */

@@ -26,6 +26,9 @@ import io.ringtail.server.session.Topic;
 /** The commands about the connection itself: who is there, which database, which protocol. Safe for concurrent use. */
 final class ConnectionCommands {
     private static final String GROUP = "connection";
+    private static final String HELLO_NEEDS_LOGIN = "NOAUTH HELLO must be called with the client already authenticated,"
+            + " otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select"
+            + " the RESP protocol version at the same time";
     private static final CommandException WRONG_PASSWORD =
             new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
 
@@ -93,8 +96,7 @@ final class ConnectionCommands {
                     + "Are you sure your configuration is correct?");
         }
         byte[] name = call.count() == 3 ? call.bytes(1) : Topic.bytes(Principal.DEFAULT_NAME);
-        call.session().principal(authenticate(call, name, call.bytes(call.count() - 1)));
-        call.session().authenticated(true);
+        services.security().logins().logIn(call.session(), authenticate(call, name, call.bytes(call.count() - 1)));
         call.reply().ok();
     }
 
@@ -122,13 +124,11 @@ final class ConnectionCommands {
             return;
         }
         Session session = call.session();
-        boolean authenticated = session.isAuthenticated();
-        Principal user = session.principal();
+        Account user = null;
         String name = null;
         for (int i = 2; i < call.count(); i++) {
             if (call.is(i, "AUTH") && i + 2 < call.count()) {
                 user = authenticate(call, call.bytes(i + 1), call.bytes(i + 2));
-                authenticated = true;
                 i += 2;
             } else if (call.is(i, "SETNAME") && i + 1 < call.count()) {
                 name = word(call, i + 1, "Client names");
@@ -137,13 +137,12 @@ final class ConnectionCommands {
                 throw new CommandException("ERR Syntax error in HELLO option '" + call.text(i) + "'");
             }
         }
-        if (!authenticated) {
-            throw new CommandException("NOAUTH HELLO must be called with the client already authenticated, otherwise the"
-                    + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP"
-                    + " protocol version at the same time");
+        if (user != null) {
+            services.security().logins().logIn(session, user);
+        } else if (!session.isAuthenticated()
+                && services.security().logins().refusal(session, HELLO_NEEDS_LOGIN) instanceof String error) {
+            throw new CommandException(error);
         }
-        session.principal(user);
-        session.authenticated(true);
         if (name != null) {
             session.name(name);
         }
@@ -187,8 +186,7 @@ final class ConnectionCommands {
         session.noTouch(false);
         session.replyMode(ReplyMode.ON);
         session.protocolVersion(2);
-        session.principal(services.security().accounts().defaultAccount());
-        session.authenticated(services.security().accounts().isOpen());
+        services.security().logins().begin(session, services.security().accounts().isOpen());
         call.reply().protocolVersion(2);
         call.reply().simpleString("RESET");
     }
