@@ -20,6 +20,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.LastBackup;
 import io.ringtail.server.command.service.NodeIds;
+import io.ringtail.server.command.service.Quotas;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.session.Topic;
 import java.nio.charset.StandardCharsets;
@@ -49,12 +50,19 @@ public final class ClusterStatus {
     private final boolean hasMajority;
     private final Findings findings;
     private final DeadNodes deadNodes;
+    private final List<Status.Quota> quotas;
 
-    private ClusterStatus(ClusterNode node, Map<String, NodeReport> reports) {
+    private ClusterStatus(ClusterNode node, Map<String, NodeReport> reports, List<Quotas.Use> uses) {
         Ring ring = node.ring();
         Liveness liveness = node.liveness();
         this.topology = ring.topology();
         this.reports = reports;
+        quotas = uses.stream()
+                .map(use -> new Status.Quota(
+                        Shown.name(use.prefix().getBytes(StandardCharsets.UTF_8), false),
+                        use.bytes(),
+                        use.quotaBytes()))
+                .toList();
         // A node that is cut off suspects the others, and no second node agrees that they are down.
         hasMajority = topology.electorate().isQuorum(id -> !liveness.isDown(id) && !liveness.isSuspected(id));
         Findings.Changes changes = !hasMajority ? Findings.Changes.NONE
@@ -75,7 +83,7 @@ public final class ClusterStatus {
                     long askedUnixMillis = System.currentTimeMillis();
                     Map<String, NodeReport> reports = reporter.get().gather();
                     ReadableKeys readable = new ReadableKeys(table, call.caller());
-                    Status status = new ClusterStatus(node, reports)
+                    Status status = new ClusterStatus(node, reports, services.quotas().uses())
                             .of(figures(nodes.get()), lastBackup(services), askedUnixMillis, readable);
                     call.reply().verbatim("txt", Printable.json(Status.JSON.toJson(status)));
                 })
@@ -110,6 +118,7 @@ public final class ClusterStatus {
         List<Status.Cache> caches = caches();
         hotKeys.stream().limit(1).forEach(key -> findings.ofKey(key, commandsPerSecond()));
         caches.forEach(findings::ofCache);
+        quotas.forEach(findings::ofQuota);
         findings.ofBackup(lastBackup);
         return new Status(
                 topology.clusterName(),
@@ -133,6 +142,7 @@ public final class ClusterStatus {
                         reports.values().stream().flatMap(report -> Stream.ofNullable(report.sample())).toList(),
                         prefix -> readable.hasAllWith(prefix.database(), Topic.bytes(prefix.name()))),
                 caches,
+                quotas,
                 IndexSummary.ofCluster(
                         reports.values().stream().flatMap(report -> Stream.ofNullable(report.search())).toList()));
     }

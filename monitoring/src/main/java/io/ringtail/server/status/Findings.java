@@ -95,6 +95,10 @@ final class Findings {
         if (report != null && report.search() instanceof NodeReport.Search search) {
             ofIndexer(node, search);
         }
+        if (report != null && report.limits() != null) {
+            report.limits().forEach(limit -> add(false, "User " + limit.user() + " is at its " + limit.rule(), node,
+                    Shown.count(limit.value()), "Look at its application, or raise the limit with ACL SETUSER."));
+        }
         ofFigures(node);
     }
 
@@ -148,6 +152,14 @@ final class Findings {
         if (last.overdue()) {
             add(false, "Backups have stopped: the last one is " + Shown.seconds(last.ageSeconds()) + " old",
                     "Look at the output of ringtail backup. If backups are meant to be rarer, raise backup-age-max.");
+        }
+    }
+
+    void ofQuota(Status.Quota quota) {
+        if (quota.bytes() > quota.bytesMax()) {
+            add(false, "Keyspace " + quota.prefix() + " holds " + Shown.bytes(quota.bytes()) + ", over its quota of "
+                    + Shown.bytes(quota.bytesMax()),
+                    "Writes that add to it are refused. Delete keys, or raise the quota with RT.KEYSPACE SET.");
         }
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param gaps what its clients cannot use; null from an older node
  * @param run null from an older node, as are {@code slowKinds} and {@code sample}
  * @param search null if there is no index
+ * @param limits that users have reached at the node; null from an older node
  */
 record NodeReport(
         long epoch,
@@ -32,7 +33,8 @@ record NodeReport(
         @Nullable Run run,
         @Nullable List<Status.SlowKind> slowKinds,
         @Nullable Sample sample,
-        @Nullable Search search) {
+        @Nullable Search search,
+        @Nullable List<Limit> limits) {
     /** The program that the node runs, and what the node remembers since its start. Lists are oldest first. */
     record Run(String version, List<Status.Second> minutes, List<Event> events) {}
 
@@ -46,6 +48,12 @@ record NodeReport(
 
     /** @param failure why the node's indexer has stopped; null while it works */
     record Search(Status.Indexes indexes, long lagMillis, @Nullable String failure) {}
+
+    /**
+     * @param user escaped
+     * @param rule {@code maxclients} or {@code maxrate}
+     */
+    record Limit(String user, String rule, int value) {}
 
     /** See {@link Status.Event}. */
     record Event(long millisAgo, String kind, String member, String text) {}

@@ -9,8 +9,10 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.config.Release;
 import io.ringtail.server.metrics.CommandLog;
+import io.ringtail.server.security.Account;
 import io.ringtail.server.session.Topic;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +23,7 @@ import java.util.stream.Collectors;
 public final class Reporter implements AutoCloseable {
     /** The command and its key; values stay in the slow log. */
     private static final int SHOWN_ARGUMENTS = 2;
+    private static final int SHOWN_NAME_BYTES = 128;
 
     private final Services services;
     private final ClusterView cluster;
@@ -87,7 +90,22 @@ public final class Reporter implements AutoCloseable {
                 new NodeReport.Run(Release.VERSION, pulse.history.minutes(), lookout.events()),
                 SlowKinds.of(services.slowLog(), services.table()),
                 bigKeys.sample(),
-                IndexSummary.ofNode(services.indexing().figures()));
+                IndexSummary.ofNode(services.indexing().figures()),
+                reachedLimits());
+    }
+
+    private List<NodeReport.Limit> reachedLimits() {
+        List<NodeReport.Limit> reached = new ArrayList<>();
+        for (Account.Use use : services.security().accounts().limited()) {
+            String name = Shown.beginning(Topic.bytes(use.name()), SHOWN_NAME_BYTES);
+            if (use.isFull()) {
+                reached.add(new NodeReport.Limit(name, "maxclients", use.limits().clientsMax()));
+            }
+            if (use.isAtRate()) {
+                reached.add(new NodeReport.Limit(name, "maxrate", use.limits().commandsPerSecondMax()));
+            }
+        }
+        return reached.stream().limit(Status.LISTED).toList();
     }
 
     /** Where clients find a member; its id if it is none. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param service null from an older server, as are {@code lastBackup} and {@code events}
  * @param owners for each partition, an index into {@code nodes}
  * @param change null while nothing is to move
- * @param slowKinds null from an older server, as is {@code prefixes}
+ * @param slowKinds null from an older server, as are {@code prefixes} and {@code quotas}
  * @param indexes null if there is no search index
  */
 public record Status(
@@ -34,6 +34,7 @@ public record Status(
         @Nullable List<SlowKind> slowKinds,
         @Nullable Prefixes prefixes,
         List<Cache> caches,
+        @Nullable List<Quota> quotas,
         @Nullable Indexes indexes) {
     /** Entries of each list of keys or commands. */
     static final int LISTED = 10;
@@ -162,6 +163,9 @@ public record Status(
     public record Prefix(int database, String name, long keys, long bytes) {}
 
     public record Cache(String prefix, String policy, long bytes, long bytesMax) {}
+
+    /** @param bytes of one copy of the keyspace, as the node that answers knows them */
+    public record Quota(String prefix, long bytes, long bytesMax) {}
 
     /**
      * The search indexes.

@@ -102,6 +102,10 @@ public final class StatusScreen {
                 cut(slow.command()), Shown.micros(slow.micros()), Shown.seconds(slow.secondsAgo()), slow.node())));
         table("CACHE|>SIZE|>LIMIT|POLICY", status.caches().stream().map(cache ->
                 List.of(cache.prefix(), Shown.bytes(cache.bytes()), Shown.bytes(cache.bytesMax()), cache.policy())));
+        if (status.quotas() != null) {
+            table("KEYSPACE|>USED|>QUOTA", status.quotas().stream().map(quota ->
+                    List.of(quota.prefix(), Shown.bytes(quota.bytes()), Shown.bytes(quota.bytesMax()))));
+        }
         if (status.indexes() instanceof Status.Indexes indexes) {
             indexes(indexes);
         }

@@ -6,12 +6,16 @@ import io.ringtail.cluster.topology.Topology;
 import io.ringtail.protocol.Printable;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.Quotas;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.metrics.HotKeys;
 import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.peer.PeerMetrics;
+import io.ringtail.server.security.Account;
+import io.ringtail.server.session.Topic;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +49,7 @@ final class PrometheusPage {
         page.fields(info);
         page.commands(services);
         page.durations(services);
+        page.quotas(services);
         page.add("writes_refused", "1 if the disk is full or has failed.", "",
                 services.data().writeRefusal() == null ? 0 : 1);
         ClusterView cluster = services.data().cluster();
@@ -129,6 +134,22 @@ final class PrometheusPage {
                     metrics.cacheBytes.getOrDefault(cache.prefix(), 0L));
             add("cache_limit_bytes", "Its maxmemory, for all nodes together.", label, cache.eviction().bytesMax());
         });
+    }
+
+    private void quotas(Services services) {
+        for (Quotas.Use use : services.quotas().uses()) {
+            String label = label("keyspace", Quotas.escaped(use.prefix().getBytes(StandardCharsets.UTF_8)));
+            add("quota_used_bytes", "The size of a keyspace with a quota, in the whole cluster.", label, use.bytes());
+            add("quota_bytes", "Its quota.", label, use.quotaBytes());
+        }
+        for (Account.Use use : services.security().accounts().limited()) {
+            String label = label("user", Quotas.escaped(Topic.bytes(use.name())));
+            add("user_clients", "Connections of a user that has a limit.", label, use.clients());
+            add("user_clients_limit", "Its maxclients; 0 for none.", label, use.limits().clientsMax());
+            add("user_refused_logins_total", "Logins beyond its maxclients.", label, use.refusedLogins());
+            add("user_rate_limit", "Its maxrate; 0 for none.", label, use.limits().commandsPerSecondMax());
+            add("user_waits_total", "Waits of its connections for its maxrate.", label, use.waits());
+        }
     }
 
     private void add(String name, String help, String labels, Number value) {

@@ -19,7 +19,7 @@ class AnswerTimesTest {
             var own = NODES.stream().collect(Collectors.toMap(to -> to, to -> waits.apply(from + to)));
             reports.put(from, new NodeReport(
                     1, List.of(), own, List.of(), List.of(), 0, List.of(), Map.of(), 0, 1, 0, 0,
-                    null, null, null, null, null));
+                    null, null, null, null, null, null));
         }
         return NODES.stream()
                 .filter(new AnswerTimes(Map.of("a", "", "b", "", "c", datacenterOfC), reports)::isSlow).toList();

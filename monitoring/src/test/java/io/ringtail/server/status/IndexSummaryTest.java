@@ -64,7 +64,8 @@ final class IndexSummaryTest {
                         null,
                         null,
                         null,
-                        report(1, lagMillis)),
+                        report(1, lagMillis),
+                        null),
                 0);
         return findings.all().stream().map(Status.Finding::text).toList();
     }

@@ -22,6 +22,7 @@ import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.Indexing;
 import io.ringtail.server.command.service.LastBackup;
+import io.ringtail.server.command.service.Quotas;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Release;
 import io.ringtail.server.config.Settings;
@@ -31,10 +32,12 @@ import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.NodeUse;
 import io.ringtail.server.peer.PeerMetrics;
+import io.ringtail.server.security.Account;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Topic;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,6 +79,7 @@ final class InfoCommand {
         sections.put("CPU", this::cpu);
         sections.put("Modules", (lines, _) -> ModuleList.descriptions().forEach(text -> lines.add("module", text)));
         sections.put("Search", this::search);
+        sections.put("Quotas", this::quotas);
         sections.put("Commandstats", this::commandStats);
         sections.put("Errorstats", this::errorStats);
         sections.put("Latencystats", this::latencyStats);
@@ -161,6 +165,26 @@ final class InfoCommand {
                 .add("tracking_clients", services.messaging().tracking().clientCount())
                 .add("long_scripts", services.scripts().threads().count())
                 .add("monitor_clients", services.sessions().monitors().size());
+    }
+
+    private void quotas(Lines lines, Call call) {
+        List<Quotas.Use> keyspaces = services.quotas().uses();
+        List<Account.Use> users = services.security().accounts().limited();
+        lines.add("keyspaces_over_quota", keyspaces.stream().filter(Quotas.Use::isExceeded).count())
+                .add("users_at_maxclients", users.stream().filter(Account.Use::isFull).count())
+                .add("users_at_maxrate", users.stream().filter(Account.Use::isAtRate).count());
+        for (int i = 0; i < keyspaces.size(); i++) {
+            Quotas.Use use = keyspaces.get(i);
+            lines.add("quota" + i, "prefix=" + Quotas.escaped(use.prefix().getBytes(StandardCharsets.UTF_8))
+                    + ",used=" + use.bytes() + ",quota=" + use.quotaBytes());
+        }
+        for (int i = 0; i < users.size(); i++) {
+            Account.Use use = users.get(i);
+            lines.add("limited_user" + i, "name=" + Quotas.escaped(Topic.bytes(use.name()))
+                    + ",clients=" + use.clients() + ",maxclients=" + use.limits().clientsMax()
+                    + ",refused_logins=" + use.refusedLogins()
+                    + ",maxrate=" + use.limits().commandsPerSecondMax() + ",waits=" + use.waits());
+        }
     }
 
     /** The sum of a figure of the links to other nodes. */
