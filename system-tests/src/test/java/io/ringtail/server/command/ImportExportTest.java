@@ -524,10 +524,13 @@ class ImportExportTest {
                 .doesNotContain("\"default\"");
         RespSocket shop = CLIENTS.open(ours.port(), "AUTH ann ours", "AUTH shop pw", "GET shop:1", "APPEND log a");
         assertThat(shop.ask("SET shop:1 a")).startsWith("-NOPERM");
+        ours.ask("ACL SETUSER shop maxrate=9999");
+        ours.ask("ACL SETUSER ann maxclients=99");
         assertThat(succeeded(ToolRun.of("import", source, "--once", "-p", ours.port(), "--users", "all")))
                 .endsWith("nothing left out\n")
                 .doesNotContain("\"shop\"");
         CLIENTS.open(ours.port(), "AUTH ann theirs");
+        assertThat(ours.ask("ACL LIST")).contains("maxrate=9999", "maxclients=99");
     }
 
     @Test

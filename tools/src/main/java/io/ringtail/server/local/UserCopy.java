@@ -61,6 +61,9 @@ final class UserCopy {
             if (!user.getValue().equals(present.get(user.getKey()))) {
                 List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", user.getKey()));
                 command.addAll(CLEARING);
+                present.getOrDefault(user.getKey(), List.of()).stream()
+                        .filter(rule -> rule.startsWith("maxclients=") || rule.startsWith("maxrate="))
+                        .forEach(limit -> command.add(limit.replaceFirst("=.*", "=0")));
                 command.addAll(user.getValue());
                 change(to, command);
             }

@@ -88,8 +88,9 @@ public final class UserImport {
         for (String name : wanted.keySet().stream()
                 .sorted(Comparator.comparing(own::equals))
                 .toList()) {
-            List<String> rules = wanted.getOrDefault(name, List.of());
             List<String> before = present.get(name);
+            List<String> rules =
+                    withLimits(wanted.getOrDefault(name, List.of()), present.getOrDefault(name, List.of()));
             if (rules.equals(sent.get(name))
                     || (before != null && rights(before).equals(rights(rules)))) {
                 continue;
@@ -101,6 +102,18 @@ public final class UserImport {
                         label(name) + ", which has other passwords or rights here; --users all" + " replaces it");
             }
         }
+    }
+
+    /** Redis has no limits of users, so a user keeps the limits that it has here unless the source has some. */
+    private static List<String> withLimits(List<String> theirs, List<String> ours) {
+        return theirs.stream().anyMatch(UserImport::isLimit)
+                ? theirs
+                : Stream.concat(theirs.stream(), ours.stream().filter(UserImport::isLimit))
+                        .toList();
+    }
+
+    private static boolean isLimit(String rule) {
+        return rule.startsWith("maxclients=") || rule.startsWith("maxrate=");
     }
 
     private boolean isRefused(Reply list, String server) {
