@@ -4,6 +4,7 @@ import io.ringtail.bench.changes.ChangesCommand;
 import io.ringtail.bench.changes.RepairBenchCommand;
 import io.ringtail.bench.compare.EngineComparison;
 import io.ringtail.bench.gossip.GossipCommand;
+import io.ringtail.bench.load.QuotasCommand;
 import io.ringtail.bench.load.TlsBenchCommand;
 import io.ringtail.bench.mixes.CoresCommand;
 import io.ringtail.bench.mixes.DiskCommand;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Option;
             TlsBenchCommand.class,
             PresetMixes.Values.class,
             ScriptsCommand.class,
+            QuotasCommand.class,
             SearchBenchCommand.class,
             VectorBenchCommand.class,
             LoadingCommand.class,
