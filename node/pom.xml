@@ -18,7 +18,7 @@
     <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1</ringtail.test.jvm.flags>
   </properties>
   <dependencies>
-    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-migration</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-indexing</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-monitoring</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><scope>test</scope></dependency>

@@ -8,6 +8,7 @@ import io.ringtail.bench.load.QuotasCommand;
 import io.ringtail.bench.load.TlsBenchCommand;
 import io.ringtail.bench.mixes.CoresCommand;
 import io.ringtail.bench.mixes.DiskCommand;
+import io.ringtail.bench.mixes.FollowCommand;
 import io.ringtail.bench.mixes.LargeCommand;
 import io.ringtail.bench.mixes.LatencyCommand;
 import io.ringtail.bench.mixes.LoadCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Option;
             ChangesCommand.class,
             RepairBenchCommand.class,
             MigrationBenchCommand.class,
+            FollowCommand.class,
             TypeSizesCommand.class,
             PresetMixes.Siblings.class,
             TlsBenchCommand.class,

@@ -67,8 +67,9 @@ final class TableInstaller {
     Horizon horizon(View of, @Nullable MemtableHandle flushed) {
         // The rule first: whoever makes it stricter does so before there can be anything that the older one overlooks.
         TombstoneRule rule = tombstoneRule;
-        long nowMillis = stoppedClocks.earliestMillis(
-                context.options().sources().wallMillis().getAsLong());
+        long nowMillis = stoppedClocks.earliestMillis(Math.min(
+                context.options().sources().wallMillis().getAsLong(),
+                context.changeList().keepsExpiredAfterMillis()));
         // A command with an earlier clock has committed by now, but perhaps to a memtable that the memtables.view()
         // lacks.
         return of.horizon(flushed, of.active == memtables.view().active ? nowMillis : 0, rule);

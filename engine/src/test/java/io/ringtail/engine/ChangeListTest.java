@@ -2,8 +2,10 @@ package io.ringtail.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.changes.ChangePage;
 import io.ringtail.engine.changes.ChangePosition;
+import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.engine.changes.WatchedPrefixes;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
@@ -60,7 +62,7 @@ class ChangeListTest {
     }
 
     private void watch(String... names) throws IOException {
-        store.changeList().watch(prefixes(names));
+        store.changeList().watch(prefixes(names), store::isEmpty);
         position = store.changeList().read(ChangePosition.NONE, 0).next();
     }
 
@@ -79,7 +81,7 @@ class ChangeListTest {
         ChangePage page;
         do {
             page = store.changeList().read(position, 1);
-            page.names().forEach(name -> names.add(new String(name.userKey(), StandardCharsets.UTF_8)));
+            page.names().forEach(name -> names.add(new String(name.key().userKey(), StandardCharsets.UTF_8)));
             if (page.isBroken()) {
                 names.add("broken");
             }
@@ -153,6 +155,58 @@ class ChangeListTest {
         store.abandon();
         open();
         assertThat(names()).containsExactly("k2");
+    }
+
+    @Test
+    void onlyAListThatIsAsOldAsItsStoreHasABeginning() throws IOException {
+        watch("k");
+        write(0, "k1");
+        assertThat(store.changeList().beginning(8)).isEqualTo(ChangePosition.NONE);
+        position = store.changeList().beginning(7);
+        assertThat(names()).containsExactly("k1");
+
+        store.changeList().breakPositions("a test");
+        write(0, "k2");
+
+        assertThat(store.changeList().beginning(7)).isEqualTo(ChangePosition.NONE);
+    }
+
+    @Test
+    void expiredValuesAreKeptUntilTheListHasTheirExpiriesForGood() throws IOException {
+        ChangeList list = store.changeList();
+        list.expiriesListed(100);
+        watch("k");
+        list.expired(key(0, "k1"), 150);
+        list.expiriesListed(200);
+        assertThat(list.read(position, 1).names())
+                .extracting(ChangedName::expiredMillis)
+                .containsExactly(150L);
+        assertThat(list.keepsExpiredAfterMillis()).isEqualTo(100);
+
+        list.sync();
+        assertThat(list.keepsExpiredAfterMillis()).isEqualTo(200);
+        store.abandon();
+        open();
+        assertThat(store.changeList().listedExpiryMillis()).isEqualTo(200);
+    }
+
+    @Test
+    void aFlushKeepsAValueWhoseExpiryIsNotListed() throws IOException {
+        store.changeList().expiriesListed(100);
+        watch("k");
+        Record record = new Record().setValue(++hlc, 1, 150, new byte[1], 0, 1);
+        try (StoreSession session = store.session()) {
+            store.writeLock().runLocked(() -> session.merge(key(0, "k"), record));
+        }
+        store.append();
+
+        store.flush();
+
+        try (StoreSession session = store.session()) {
+            Record kept = new Record();
+            assertThat(session.get(key(0, "k"), kept, true)).isEqualTo(Lookup.FOUND);
+            assertThat(kept.expireAtMillis()).isEqualTo(150);
+        }
     }
 
     @Test

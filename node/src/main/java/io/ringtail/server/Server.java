@@ -4,6 +4,7 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.admin.ControlCommands;
 import io.ringtail.server.command.backup.BackupCommands;
 import io.ringtail.server.command.migrate.MigrateCommand;
+import io.ringtail.server.command.service.ChangeReaders;
 import io.ringtail.server.command.service.ClusterMaps;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataSource;
@@ -90,6 +91,7 @@ public final class Server implements AutoCloseable {
                 new Pause(),
                 new Indexing(),
                 new Quotas(data),
+                new ChangeReaders(),
                 new Metrics(),
                 new SlowLog(),
                 new LatencyEvents(),

@@ -12,10 +12,12 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.feed.FeedCommands;
 import io.ringtail.server.health.Health;
 import io.ringtail.server.net.Listener;
 import io.ringtail.server.orphan.CollectCommand;
 import io.ringtail.server.orphan.OrphanCollector;
+import io.ringtail.server.psync.PsyncCommands;
 import io.ringtail.server.search.command.SearchCommands;
 import io.ringtail.server.search.command.SearchContext;
 import io.ringtail.server.sentinel.Sentinel;
@@ -31,8 +33,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server does besides answering clients: search, reports, eviction, orphans, checkpoints, health, the console,
- * metrics and the Sentinel. Only wires them. Called by the thread that starts the server, in the order of the methods.
+ * What a server does besides answering clients: search, feeds, followers, reports, eviction, orphans, checkpoints,
+ * health, the console, metrics and the Sentinel. Only wires them. Called by the thread that starts the server, in the
+ * order of the methods.
  */
 final class Upkeep {
     /** What exists only if the data are those of a node. */
@@ -44,6 +47,7 @@ final class Upkeep {
     private volatile @Nullable Health health;
     private volatile @Nullable Sentinel sentinel;
     private volatile @Nullable SearchResources search;
+    private volatile @Nullable Outflow outflow;
 
     void register(Services services) {
         health = new Health(services);
@@ -54,6 +58,13 @@ final class Upkeep {
         CollectCommand.register(services.table());
         CheckpointCommand.register(services.table());
         SearchCommands.register(services.table(), () -> searchOf(services));
+        FeedCommands.register(services.table(), () -> outflowOf(services).feeds());
+        PsyncCommands.register(services, () -> outflowOf(services).followers());
+    }
+
+    private Outflow outflowOf(Services services) {
+        ClusterNode ignored = NodeIds.member(services);
+        return Objects.requireNonNull(outflow);
     }
 
     private SearchContext searchOf(Services services) {
@@ -68,6 +79,7 @@ final class Upkeep {
             Survey survey = new Survey(cluster.node());
             health().compareWith(cluster.node(), survey);
             search = new SearchResources(services, cluster.node(), listener.ownCommands());
+            outflow = Outflow.of(services, cluster.node(), survey, listener.ownCommands());
             ofNode = new OfNode(
                     new Reporter(services, cluster, survey),
                     new Evictor(services, cluster.node(), survey, listener.ownCommands()),
@@ -101,6 +113,9 @@ final class Upkeep {
             ofNode.orphans.start();
             ofNode.checkpointer.start();
         }
+        if (outflow != null) {
+            listener.every(1000, outflow.followers()::everySecond);
+        }
         if (web != null) {
             web.serve();
         }
@@ -117,6 +132,10 @@ final class Upkeep {
     /** Tells balancers and the clients of Sentinels that the node stops, while it still serves. */
     void stopping() {
         health().stopping();
+        // A follower that reads nothing would hold up the end of the connections.
+        if (outflow != null) {
+            outflow.close();
+        }
         if (sentinel != null) {
             sentinel.awaitFarewell();
         }
@@ -129,6 +148,7 @@ final class Upkeep {
         if (web != null) {
             web.close();
         }
+        
         if (search != null) {
             search.close();
         }

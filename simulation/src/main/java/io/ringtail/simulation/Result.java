@@ -29,7 +29,7 @@ record Result(Status status, String text, Span span) {
     /** Stands for the errors of all commands that name an unknown index. */
     static final String NO_SUCH_INDEX = "NO_SUCH_INDEX";
 
-    /** Stands for the errors of an index or a field that is defined twice. */
+    /** Stands for the errors of an index, a field or a feed that is defined twice. */
     static final String DEFINED = "DEFINED";
 
     enum Status {
@@ -69,7 +69,9 @@ record Result(Status status, String text, Span span) {
         if (error.endsWith(": no such index") || error.equalsIgnoreCase("Unknown index name")) {
             return NO_SUCH_INDEX;
         }
-        if (error.equals("Index already exists") || error.startsWith("Duplicate field")) {
+        if (error.equals("Index already exists")
+                || error.endsWith(" exists already")
+                || error.startsWith("Duplicate field")) {
             return DEFINED;
         }
         return error.contains(HALFWAY) ? HALFWAY : error.contains(" is too long: ") ? TOO_LONG : error;

@@ -73,6 +73,9 @@ public final class Simulation {
     /** Tests know many of the seeds below this one. From here on, every tenth strict run has search. */
     private static final long FIRST_SEARCH_SEED = 1_007;
 
+    /** The same for feeds. */
+    private static final long FIRST_FEED_SEED = 10_003;
+
     /** No clock jumps: a single node shows an expired key again when its clock is set back. */
     private static final Set<Fault.Kind> OF_SINGLE_NODE = EnumSet.of(Fault.Kind.CRASH, Fault.Kind.POWER_LOSS,
             Fault.Kind.PAUSE, Fault.Kind.SLOW_NODE, Fault.Kind.DISK_STALL, Fault.Kind.DISK_FULL);
@@ -179,7 +182,7 @@ public final class Simulation {
         SyncPolicy syncPolicy = choices.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
         StrictWorkload.Kind workload = drawWorkload(seed, options.workloads(), choices);
         Simulation simulation = new Simulation(seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy,
-                workload == StrictWorkload.Kind.SEARCH);
+                workload == StrictWorkload.Kind.SEARCH || workload == StrictWorkload.Kind.FEED);
         return simulation.run(() -> simulation.workStrictly(workload));
     }
 
@@ -187,9 +190,33 @@ public final class Simulation {
             long seed, Set<StrictWorkload.Kind> allowed, RandomGenerator choices) {
         List<StrictWorkload.Kind> others = WORKLOADS.stream().filter(allowed::contains).toList();
         boolean isSearchSeed = seed >= FIRST_SEARCH_SEED && (seed - FIRST_SEARCH_SEED) % 10 == 0;
-        return allowed.contains(StrictWorkload.Kind.SEARCH) && (isSearchSeed || others.isEmpty())
+        boolean isFeedSeed = seed >= FIRST_FEED_SEED && (seed - FIRST_FEED_SEED) % 10 == 0;
+        boolean maySearch = allowed.contains(StrictWorkload.Kind.SEARCH);
+        if (allowed.contains(StrictWorkload.Kind.FEED) && (isFeedSeed || (others.isEmpty() && !maySearch))) {
+            return StrictWorkload.Kind.FEED;
+        }
+        return maySearch && (isSearchSeed || others.isEmpty())
                 ? StrictWorkload.Kind.SEARCH
                 : others.get(choices.nextInt(others.size()));
+    }
+
+    /** Mostly the feed begins before the faults. One that begins among them may lack the positions of some members. */
+    private FeedClients beginFeed(Connections connections, Pacing pacing) {
+        FeedClients feed = new FeedClients(world, connections, pacing);
+        if (random.nextInt(4) != 0 && runUntil(feed::hasBegun)) {
+            feed.forbidResetsUnless(this::mayLoseLists);
+        }
+        return feed;
+    }
+
+    /** A feed survives any crashes, and the loss of one list if each key has another replica. */
+    private boolean mayLoseLists() {
+        long lost = faults.stream()
+                .filter(fault -> fault.kind() == Fault.Kind.DISK_FULL || fault.kind() == Fault.Kind.LEAVE)
+                .count();
+        boolean hasOneCopy = nodes == 1 || workload.keyspaces().getFirst().replicationFactor() == 1;
+        boolean hasMoves = faults.stream().anyMatch(fault -> fault.kind().changesMembers());
+        return Program.hasSmallLists(world.seed()) || (hasOneCopy ? lost > 0 || hasMoves : lost > 1);
     }
 
     private void workStrictly(StrictWorkload.Kind kind) {
@@ -206,17 +233,20 @@ public final class Simulation {
             suffer(FaultPlan.draw(random, 1, world.nowNanos(), world.nowNanos() + STEP_NANOS, changes));
             runFor(SECOND);
         }
+        Pacing ofFeed = kind == StrictWorkload.Kind.FEED ? new Pacing(world, cluster, connections) : null;
+        FeedClients feed = ofFeed == null ? null : beginFeed(connections, ofFeed);
         runFor(SECOND / 2);
         long from = world.nowNanos();
         suffer(ambushes && nodes > 1
                 ? FaultPlan.drawAmbushes(random, nodes, from, from + nanos, kinds())
                 : FaultPlan.draw(random, nodes, from, from + nanos, kinds()));
-        Pacing pacing = new Pacing(world, cluster, connections);
+        Pacing pacing = ofFeed == null ? new Pacing(world, cluster, connections) : ofFeed;
         StrictWorkload clients = switch (kind) {
             case FAMILIES -> new FamilyClients(world, pacing, "", false);
             case HOT_KEYS -> new HotKeyClients(world, connections, pacing);
             case QUEUES -> new QueueClients(world, connections, pacing);
             case LONG_COMMANDS -> new FamilyClients(world, pacing, "", true);
+            case FEED -> Objects.requireNonNull(feed);
             case SEARCH -> new SearchClients(world, cluster, connections, pacing,
                     faults.stream().filter(fault -> mayLoseWrites() && fault.kind() == Fault.Kind.POWER_LOSS).toList());
         };

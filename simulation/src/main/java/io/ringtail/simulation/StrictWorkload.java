@@ -16,7 +16,9 @@ public interface StrictWorkload {
         /** Long scripts, spills, inodes and orphans: {@link FamilyClients} with {@link LongCommands}. */
         LONG_COMMANDS,
         /** Hashes and JSON documents, their indexes, and searches: {@link SearchClients}. */
-        SEARCH
+        SEARCH,
+        /** Keys of many types under the prefix of a feed: {@link FeedClients}. */
+        FEED
     }
 
     /** Adds a client, which works until {@link #stop}. */

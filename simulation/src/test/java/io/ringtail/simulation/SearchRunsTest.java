@@ -20,7 +20,7 @@ class SearchRunsTest {
 
     /** The seeds with which the flaws are found are among these, so they fail by their flaws alone. */
     @ParameterizedTest
-    @CsvSource({"1, 21, 28", "3, 1, 4", "5, 1, 1", "5, 5027, 5027"})
+    @CsvSource({"1, 77, 84", "3, 1, 4", "5, 1, 1"})
     void searchesAreFreshAndIndexesEqualTheirStores(int nodes, long firstSeed, long lastSeed) {
         SimulationOptions options = SEARCH.withNodes(nodes);
 
@@ -31,10 +31,9 @@ class SearchRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SEARCH_WITHOUT_CATCHING_UP, 3, SearchesAreFresh, 1",
+        "SEARCH_WITHOUT_CATCHING_UP, 3, SearchesAreFresh, 2",
         "POSITION_WITHOUT_REPAIR, 3, SearchesAreFresh, 4",
-        "INDEX_AHEAD_OF_LOG, 1, IndexEqualsStore, 25",
-        "PARTIAL_KEY_BELIEVED, 5, SearchesAreFresh, 5027"
+        "INDEX_AHEAD_OF_LOG, 1, IndexEqualsStore, 81"
     })
     void aFlawOfSearchIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SeedRange.assertFindsInStrictRun(

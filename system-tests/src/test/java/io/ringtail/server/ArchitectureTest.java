@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -134,7 +135,7 @@ class ArchitectureTest {
             Map.entry("cluster.flaw", List.of()),
             Map.entry("cluster.memory", List.of()),
             Map.entry("cluster.message", List.of("engine.record")),
-            Map.entry("cluster.topology", List.of("cluster.message", "engine.changes")),
+            Map.entry("cluster.topology", List.of("cluster.message", "engine.changes", "engine.record")),
             Map.entry("cluster.transport", List.of("cluster.message", "cluster.topology")),
             Map.entry("cluster.ring", List.of("cluster.topology")),
             Map.entry(
@@ -345,8 +346,9 @@ class ArchitectureTest {
             Map.entry(
                     "server.job.wiring",
                     List.of("cluster.execution", "cluster.fetch", "cluster.memory", "cluster.node", "cluster.route",
-                            "cluster.view", "engine.record", "protocol", "protocol.client", "server.command",
-                            "server.command.service", "server.job", "server.job.dispatch", "server.job.pipeline",
+                            "cluster.topology", "cluster.view", "engine.record", "protocol", "protocol.client",
+                            "server.command", "server.command.service", "server.job", "server.job.dispatch",
+                            "server.job.pipeline",
                             "server.job.queue", "server.job.run", "server.loop", "server.messaging", "server.metrics",
                             "server.security", "server.session", "server.waiting")),
             Map.entry(
@@ -397,6 +399,21 @@ class ArchitectureTest {
                             "server.job.wiring", "server.search.catalog", "server.search.query", "server.security",
                             "server.session")),
             Map.entry("cluster.route", List.of("engine.record")),
+            Map.entry(
+                    "server.changes",
+                    List.of("cluster.clock", "cluster.collection", "cluster.election", "cluster.gossip",
+                            "cluster.leader", "cluster.membership", "cluster.message", "cluster.node",
+                            "cluster.replica", "cluster.ring", "cluster.shard", "cluster.topology", "cluster.transport",
+                            "cluster.view", "engine", "engine.changes", "engine.record", "protocol",
+                            "protocol.client", "server.command", "server.command.data", "server.command.dump",
+                            "server.command.json", "server.command.service", "server.job.wiring", "server.session")),
+            Map.entry(
+                    "server.feed",
+                    List.of("cluster.collection", "cluster.execution", "cluster.flaw", "cluster.message",
+                            "cluster.node", "cluster.ring", "cluster.topology", "cluster.transport", "cluster.view",
+                            "engine.record", "protocol", "protocol.client", "server.changes", "server.collection",
+                            "server.command", "server.command.service", "server.job.wiring", "server.security",
+                            "server.session")),
             Map.entry("server.loop", List.of("cluster.transport")),
             Map.entry(
                     "server.peer",
@@ -423,6 +440,7 @@ class ArchitectureTest {
     void packagesUseWhatTheySayTheyUse() {
         Map<String, List<String>> rules = new HashMap<>(MAY_USE);
         packagesOfModuleTypes().forEach(name -> rules.putIfAbsent(name.substring(ROOT.length() + 1), OF_MODULE_TYPES));
+        List<String> violations = new ArrayList<>();
         rules.forEach((name, others) -> {
             // The lock is a part of the store.
             String[] allowed = Stream.concat(Stream.of(name), others.stream())
@@ -432,11 +450,12 @@ class ArchitectureTest {
             DescribedPredicate<JavaClass> notAllowed = describe(
                     "are Ringtail's and in none of " + Arrays.toString(allowed),
                     resideInAPackage(ROOT + "..").and(resideInAnyPackage(allowed).negate()));
-            noClasses()
+            violations.addAll(noClasses()
                     .that().resideInAPackage(ROOT + "." + name).and().doNotHaveSimpleName("ModuleTypes")
                     .should().dependOnClassesThat(notAllowed)
-                    .check(CODE);
+                    .evaluate(CODE).getFailureReport().getDetails());
         });
+        assertThat(violations).isEmpty();
     }
 
     private static Stream<String> packagesOfModuleTypes() {
@@ -447,7 +466,7 @@ class ArchitectureTest {
 
     @Test
     void onlyTheirListKnowsTheTypesOfModules() {
-        // Search reads JSON through this one class.
+        // Search and feeds read JSON through this one class.
         DescribedPredicate<JavaClass> isNoDocumentReader =
                 describe("are no DocumentReader", type -> !fileOf(type).endsWith(".DocumentReader"));
         packagesOfModuleTypes().forEach(name -> noClasses()
@@ -595,13 +614,14 @@ class ArchitectureTest {
                 type -> resideInAPackage(ROOT + ".engine..").test(type)
                         && !resideInAPackage(ROOT + ".engine.record..").test(type)
                         && !resideInAPackage(ROOT + ".engine.tree..").test(type)
-                        && !List.of("KeyListener", "SortedElements", "WantedCheckpoints", "WatchedPrefixes")
+                        && !List.of("ChangedName", "KeyListener", "SortedElements",
+                                        "WantedCheckpoints", "WatchedPrefixes")
                                 .contains(fileOf(type).replaceFirst(".*\\.", "")));
         noClasses()
                 .that().resideInAPackage(ROOT + ".server..")
                 .and().resideOutsideOfPackages(
                         ROOT + ".server.data..", ROOT + ".server.backup..", ROOT + ".server.command.backup..",
-                        ROOT + ".server.search..")
+                        ROOT + ".server.search..", ROOT + ".server.changes..")
                 .and().haveNameNotMatching(".*\\.(StorageCommands|SearchResources)(\\$.*)?")
                 .should().dependOnClassesThat(engineButRecords)
                 .check(CODE);

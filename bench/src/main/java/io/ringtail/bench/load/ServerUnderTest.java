@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * A server in a process of its own, on a free port of the loopback interface, with its data in a directory that is
@@ -184,6 +185,11 @@ public final class ServerUnderTest implements Closeable {
             }
             LockSupport.parkNanos(20_000_000);
         }
+    }
+
+    /** The lines that it has printed since its last start. */
+    public Stream<String> output() throws IOException {
+        return Files.readAllLines(output).stream();
     }
 
     /** The last of what it has printed. */

@@ -4,7 +4,9 @@ import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.Programs;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.config.Settings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,6 +77,9 @@ final class Lineup {
     @Option(names = "--also-single", description = "measure a single node beside the cluster")
     private boolean alsoSingle;
 
+    @Option(names = "--also-watched", description = "measure Ringtail with all keys watched too, and nobody reading")
+    private boolean alsoWatched;
+
     @Option(names = "--to-one-node", description = "all clients connect to the same node of the cluster")
     private boolean toOneNode;
 
@@ -112,6 +117,9 @@ final class Lineup {
                                     kvrocksProgram, CpuAffinity.prefix(core), List.of("--workers", "1")))));
         } else if (kvrocksProgram != null && (peers != null || kvrocks != null)) {
             throw new IllegalArgumentException("Kvrocks is measured with --nodes 1 only");
+        }
+        if (alsoWatched) {
+            all.add(watched(ringtail("watched", nodes, thisVersion("", List.of(), core))));
         }
         Path checkout = other;
         if (checkout != null) {
@@ -178,6 +186,20 @@ final class Lineup {
                 mix -> count == 1
                         ? SystemUnderTest.of(name, node.apply(mix).start(List.of()))
                         : SystemUnderTest.ringtailCluster(name, count, !toOneNode, node.apply(mix)));
+    }
+
+    /** A feed without a group waits from its second entry on. All nodes go on listing its keys and their expiries. */
+    private static Contestant watched(Contestant plain) {
+        return new Contestant(plain.name(), false, mix -> {
+            SystemUnderTest system = plain.starter().start(mix);
+            ServerUnderTest first = system.servers().getFirst();
+            String[] create = {"RT.FEED", "CREATE", "all", "PREFIX", "", "STREAM", "bench:feed", "MAXLEN", "1"};
+            if (first.request(create) instanceof Reply.Failure failure) {
+                system.close();
+                throw new IOException("it creates no feed: " + failure.text());
+            }
+            return system;
+        });
     }
 
     private Contestant likeRedis(String name, String program, int core) {

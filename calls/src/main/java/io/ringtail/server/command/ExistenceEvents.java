@@ -31,10 +31,14 @@ final class ExistenceEvents {
 
     static void run(Call call, Command command) {
         boolean writes = command.has(CommandFlag.WRITE);
+        // What the server reads for itself is no miss of a client.
+        boolean mayMiss = !command.has(CommandFlag.ADMIN);
         KeyEvent event = writes ? KeyEvent.NEW : KeyEvent.KEYMISS;
         StagedMessages messages = call.messages();
         messages.beginCommand();
-        if (!(messages.wants(event) || (writes && messages.wantsOverwrites())) || !command.usesNamedKeysOnly()) {
+        if (!(writes || mayMiss)
+                || !(messages.wants(event) || (writes && messages.wantsOverwrites()))
+                || !command.usesNamedKeysOnly()) {
             command.handler().run(call);
             return;
         }

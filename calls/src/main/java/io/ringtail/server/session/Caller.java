@@ -40,6 +40,10 @@ public record Caller(
                 : new Caller(peer, name, principal, selected, protocolVersion, noTouch, line);
     }
 
+    public Caller withoutTouch() {
+        return new Caller(peer, name, principal, database, protocolVersion, true, line);
+    }
+
     public boolean isRestricted() {
         return principal != null && principal.isRestricted();
     }

@@ -35,7 +35,8 @@ public final class ClientLine {
 
     /** Letters for {@code CLIENT LIST}. */
     public static String flags(Session session) {
-        String flags = (session.isMonitor() ? "O" : "") + (session.isSubscribed() ? "P" : "")
+        String flags = (session.isMonitor() ? "O" : "")
+                + (session.isFollower() ? "S" : "") + (session.isSubscribed() ? "P" : "")
                 + (session.transaction() != null ? "x" : "")
                 + (session.isPostponed() || session.isBlocked() ? "b" : "")
                 + trackingFlags(session)

@@ -1,5 +1,6 @@
 package io.ringtail.server.session;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** A session's socket, as far as commands may act on it. Safe for concurrent use. */
@@ -33,6 +34,16 @@ public interface Connection {
 
     /** Answers the current command with pushed messages in place of a reply. On the connection's loop. */
     default void answerByPush(byte[] encoded) {}
+
+    /** Called by any thread. */
+    default boolean isOpen() {
+        return true;
+    }
+
+    /** Completes with the bytes that its peer has not taken yet, all that were pushed before included. */
+    default CompletableFuture<Long> unsentBytes() {
+        return CompletableFuture.completedFuture(outputBytes());
+    }
 
     /** Looks again at a request that was postponed. */
     void resume();

@@ -28,6 +28,7 @@ public final class Session {
     private int protocolVersion = 2;
     private ReplyMode replyMode = ReplyMode.ON;
     private boolean monitor;
+    private boolean isFollower;
     private boolean noEvict;
     private boolean noTouch;
     private boolean followsRedirects;
@@ -185,6 +186,16 @@ public final class Session {
 
     void monitor(boolean isSo) {
         monitor = isSo;
+    }
+
+    public boolean isFollower() {
+        return isFollower;
+    }
+
+    /** From now on it gets a stream of changes, and a reply would damage that stream. */
+    public void becomeFollower() {
+        isFollower = true;
+        replyMode = ReplyMode.OFF;
     }
 
     /** Which of the event loops serves it. */

@@ -65,7 +65,8 @@ public record WatchedKey(
         return new WatchedKey(database, key, true, versionOf(spare, data), spare.actor(), spare.expiryHlc());
     }
 
-    private static long versionOf(Record live, DataView data) {
+    /** Of a live record. It changes with each write of the value. */
+    public static long versionOf(Record live, DataView data) {
         if (!live.isCausal()) {
             return live.hlc();
         }

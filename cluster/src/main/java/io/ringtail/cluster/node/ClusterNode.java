@@ -130,7 +130,7 @@ public final class ClusterNode implements RingView {
                 options.protocolVersion(),
                 place.random().nextLong());
         calls = new Calls(place.transport(), place.loop());
-        catalog = new NodeCatalog(store, place.loop(), this::membership);
+        catalog = new NodeCatalog(this, store, place.loop());
 
         gossiper = new Gossiper(
                 new Gossiper.Self(selfId, place.wallClock().millis(), this::report),
@@ -241,6 +241,7 @@ public final class ClusterNode implements RingView {
         gossiper.stop();
         upkeep.stop();
         leadership.stop();
+        catalog.stop();
     }
 
     /**
@@ -411,7 +412,7 @@ public final class ClusterNode implements RingView {
         return agreedClock;
     }
 
-    /** A watch over this node's keys, which the caller starts and stops. One runs at a time. */
+    /** A watch over this node's keys, which the caller starts and stops. */
     public KeyWatch watch(Loop loop, long bytesMax, KeyWatch.Listener listener) {
         return new KeyWatch(place.store(), agreedClock, loop, bytesMax, listener);
     }

@@ -10,10 +10,19 @@ import org.jspecify.annotations.Nullable;
  * What is written to a segment of the change list at once. Layout in {@code docs/formats/change-list.md}.
  *
  * @param hasPrefixes whether the payload is {@link WatchedPrefixes}, and not {@link NameBuffer names}
- * @param coveredLog the list has all changes of the commit log before this position
  */
-record ChangeFrame(boolean hasPrefixes, long coveredLog, ByteBuffer payload) {
-    private static final int HEADER_SIZE = 2 * Integer.BYTES + 1 + Long.BYTES;
+record ChangeFrame(boolean hasPrefixes, Cover cover, ByteBuffer payload) {
+    /**
+     * What the list has, up to the end of a frame.
+     *
+     * @param logPosition all changes of the commit log before it
+     * @param expiredMillis all expiries up to it; {@link ChangeList#NO_EXPIRIES} while nobody lists them
+     */
+    record Cover(long logPosition, long expiredMillis) {
+        static final Cover NONE = new Cover(0, ChangeList.NO_EXPIRIES);
+    }
+
+    private static final int HEADER_SIZE = 2 * Integer.BYTES + 1 + 2 * Long.BYTES;
     private static final int PAYLOAD_BYTES_MAX = 16 << 20;
 
     int size() {
@@ -25,7 +34,8 @@ record ChangeFrame(boolean hasPrefixes, long coveredLog, ByteBuffer payload) {
                 .putInt(0)
                 .putInt(payload.limit())
                 .put((byte) (hasPrefixes ? 1 : 0))
-                .putLong(coveredLog)
+                .putLong(cover.logPosition)
+                .putLong(cover.expiredMillis)
                 .put(payload.duplicate());
         return out.putInt(0, checksum(out)).flip();
     }
@@ -45,7 +55,7 @@ record ChangeFrame(boolean hasPrefixes, long coveredLog, ByteBuffer payload) {
             return null;
         }
         whole.position(2 * Integer.BYTES);
-        return new ChangeFrame(whole.get() == 1, whole.getLong(), whole.slice());
+        return new ChangeFrame(whole.get() == 1, new Cover(whole.getLong(), whole.getLong()), whole.slice());
     }
 
     private static int checksum(ByteBuffer frame) {

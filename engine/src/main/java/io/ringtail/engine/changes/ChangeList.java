@@ -12,8 +12,10 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +31,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>A start lists the records of the later log again, in a new segment.
  * </ol>
  *
+ * <p>An expiry changes no record. So somebody else {@linkplain #expired lists} it, and says how far that has come. The
+ * store keeps an expired value until the list has its expiry durably, so that a start can find those that it has
+ * missed.
+ *
  * <p>A list that cannot be written deletes its files, which breaks all positions. It never fails a write or a flush.
  *
  * <p>One for each store. Safe for concurrent use. Its own lock is held during I/O, and is taken before the write lock.
  */
 public final class ChangeList {
     public static final long BYTES_MAX_DEFAULT = 1L << 30;
+
+    /** In place of the time up to which expiries are listed, while nobody lists them. */
+    public static final long NO_EXPIRIES = Long.MAX_VALUE;
 
     private static final String DIRECTORY = "changes";
     private static final int FRAME_BYTES = 8 << 10;
@@ -44,6 +53,9 @@ public final class ChangeList {
     /** A replay writes its names out when one stripe has so many bytes of them. */
     private static final int REPLAYED_STRIPE_BYTES = 64 << 10;
 
+    /** Expired values stay in an idle store for about so long. */
+    private static final long UNSYNCED_EXPIRY_MILLIS_MAX = 30_000;
+
     /** Where the list lies, and whose it is. */
     public record Place(FileSystem files, Path storeDirectory, long storeId, LongSupplier randoms) {}
 
@@ -51,17 +63,23 @@ public final class ChangeList {
     private final Consumer<IOException> failures;
     private volatile long bytesMax = BYTES_MAX_DEFAULT;
     private volatile long diskBytes;
+    private volatile @Nullable Predicate<Key> isHandedOver;
+    private volatile long listedExpiryMillis = NO_EXPIRIES;
+    private volatile long syncedExpiryMillis = NO_EXPIRIES;
 
     // Written under the write lock; each buffer under its stripe.
     private final NameBuffer[] buffers = new NameBuffer[Stripes.COUNT];
     private volatile WatchedPrefixes watched = WatchedPrefixes.NONE;
+    /** The prefixes that were first watched while the store was empty. */
+    private volatile @Nullable WatchedPrefixes ofNewStore;
+
     private volatile boolean hasBuffered;
     private volatile long generation;
 
     // Guarded by this.
     private final ChangeSegments segments;
     private WatchedPrefixes written = WatchedPrefixes.NONE;
-    private long coveredLog;
+    private ChangeFrame.Cover cover = ChangeFrame.Cover.NONE;
     private boolean hasFailed;
 
     /** Null while the log is replayed. */
@@ -87,16 +105,18 @@ public final class ChangeList {
     public synchronized long recover(long replayStart) {
         try {
             ChangeSegments.Recovered found = segments.recover();
-            if (found != null && found.coveredLog() >= replayStart) {
+            if (found != null && found.cover().logPosition() >= replayStart) {
                 watched = found.prefixes();
-                coveredLog = found.coveredLog();
+                cover = found.cover();
+                listedExpiryMillis = cover.expiredMillis();
+                syncedExpiryMillis = cover.expiredMillis();
             } else if (found != null) {
                 segments.deleteAll();
             }
         } catch (IOException e) {
             giveUp(e);
         }
-        return coveredLog;
+        return cover.logPosition();
     }
 
     /** Like {@link #changed}, for the thread that opens the store. It holds no lock. */
@@ -120,8 +140,22 @@ public final class ChangeList {
         WatchedPrefixes now = watched;
         // A watched key may point to an inode of any name.
         if (!now.isEmpty() && (key.database() == Key.HIDDEN_DATABASE || now.covers(key))) {
-            buffers[Stripes.indexOf(key.token())].add(key);
+            Predicate<Key> test = isHandedOver;
+            buffers[Stripes.indexOf(key.token())].add(key, test != null && test.test(key));
             noteBuffered();
+        }
+    }
+
+    /** A key or a field of it has expired. Unlike the other writers, the caller need not hold the lock. */
+    public void expired(Key key, long millis) {
+        if (watched.covers(key)) {
+            writeLock.lock(Stripes.of(key));
+            try {
+                buffers[Stripes.indexOf(key.token())].addExpiry(key, millis);
+                noteBuffered();
+            } finally {
+                writeLock.unlock();
+            }
         }
     }
 
@@ -144,14 +178,52 @@ public final class ChangeList {
 
     /**
      * Lists other prefixes from now on, also after a restart. Without any, the files go. Does not wait for the disk.
+     *
+     * @param isStoreEmpty is asked under the write lock
      */
-    public void watch(WatchedPrefixes prefixes) {
+    public void watch(WatchedPrefixes prefixes, BooleanSupplier isStoreEmpty) {
         if (!prefixes.isEmpty() || !watched.isEmpty()) {
             writeLock.runLocked(() -> {
+                ofNewStore = isStoreEmpty.getAsBoolean() ? prefixes : null;
                 watched = prefixes;
                 hasBuffered = true;
             });
         }
+    }
+
+    /** Has the names of some keys marked as {@linkplain ChangedName#isHandedOver handed over}; null marks none. */
+    public void markHandedOver(@Nullable Predicate<Key> test) {
+        isHandedOver = test;
+    }
+
+    /** Says that all expiries up to a time are listed, or that {@link #NO_EXPIRIES} are wanted. */
+    public void expiriesListed(long millis) {
+        listedExpiryMillis = millis;
+    }
+
+    /** What {@link #expiriesListed} has said; after a start, what the files remember of it. */
+    public long listedExpiryMillis() {
+        return listedExpiryMillis;
+    }
+
+    /** The store has to keep the values that have expired after this time. */
+    public long keepsExpiredAfterMillis() {
+        long listed = listedExpiryMillis;
+        return listed == NO_EXPIRIES ? NO_EXPIRIES : Math.min(listed, syncedExpiryMillis);
+    }
+
+    /** Breaks all positions, because a change may be missing. Waits for the disk. */
+    public synchronized void breakPositions(String reason) {
+        giveUp(new IOException(reason));
+    }
+
+    /**
+     * The position before all changes that the store has ever had. It is {@link ChangePosition#NONE} unless the list
+     * still has them, and has listed them by prefixes of at least a version. Waits for the disk.
+     */
+    public synchronized ChangePosition beginning(long watchVersion) throws IOException {
+        tryWrite(false);
+        return segments.beginning(watchVersion);
     }
 
     public void bytesMax(long bytes) {
@@ -184,9 +256,7 @@ public final class ChangeList {
             }
         }
         boolean hasClearing = distinct.remove(ByteBuffer.allocate(0));
-        List<Key> names = distinct.stream()
-                .map(name -> new Key().setEncoded(name.array(), name.arrayOffset(), name.limit()))
-                .toList();
+        List<ChangedName> names = distinct.stream().map(NameBuffer::decode).toList();
         return new ChangePage(false, names, hasClearing, next, end);
     }
 
@@ -194,7 +264,8 @@ public final class ChangeList {
 
     /** Writes the buffers out, and deletes old segments. A tight disk keeps few of them. */
     public synchronized void maintain(boolean isDiskTight) {
-        tryWrite(false);
+        long listed = listedExpiryMillis;
+        tryWrite(listed != NO_EXPIRIES && listed - syncedExpiryMillis > (isDiskTight ? 0 : UNSYNCED_EXPIRY_MILLIS_MAX));
         try {
             segments.trim(isDiskTight ? segmentBytes() : bytesMax);
         } catch (IOException e) {
@@ -231,7 +302,8 @@ public final class ChangeList {
             return;
         }
         // First the position: whoever has logged a record before it has buffered the name when the lock is free.
-        long nowCovered = loggedPosition == null ? coveredLog : loggedPosition.getAsLong();
+        ChangeFrame.Cover nowCovered = new ChangeFrame.Cover(
+                loggedPosition == null ? cover.logPosition() : loggedPosition.getAsLong(), listedExpiryMillis);
         NameBuffer names = new NameBuffer();
         WatchedPrefixes prefixes = writeLock.callLocked(() -> takeBuffers(names));
         if (prefixes.isEmpty()) {
@@ -241,15 +313,16 @@ public final class ChangeList {
         }
         boolean hasOtherPrefixes = prefixes != written;
         if (segments.needsSegment(segmentBytes())) {
-            segments.begin(frameOf(prefixes));
+            segments.begin(frameOf(prefixes, nowCovered), prefixes == ofNewStore);
         } else if (hasOtherPrefixes) {
-            segments.append(frameOf(prefixes));
+            segments.append(frameOf(prefixes, nowCovered));
         }
         written = prefixes;
         append(names, nowCovered);
         // Readers rely on the new prefixes at once, so a restart has to go on with them.
         if (isDurable || hasOtherPrefixes) {
             segments.sync();
+            syncedExpiryMillis = nowCovered.expiredMillis();
         }
         hasFailed = false;
     }
@@ -266,17 +339,19 @@ public final class ChangeList {
         return watched;
     }
 
-    private ChangeFrame frameOf(WatchedPrefixes prefixes) {
-        return new ChangeFrame(true, coveredLog, ByteBuffer.wrap(prefixes.encode()));
+    private ChangeFrame frameOf(WatchedPrefixes prefixes, ChangeFrame.Cover next) {
+        // A listing of expiries that has just begun, or gone back, must be known from this frame on.
+        cover = new ChangeFrame.Cover(cover.logPosition(), Math.min(cover.expiredMillis(), next.expiredMillis()));
+        return new ChangeFrame(true, cover, ByteBuffer.wrap(prefixes.encode()));
     }
 
     /** Only the last frame covers more of the log, because a power cut may leave the others without it. */
-    private void append(NameBuffer names, long nowCovered) throws IOException {
+    private void append(NameBuffer names, ChangeFrame.Cover nowCovered) throws IOException {
         List<ByteBuffer> pieces = names.size() > 0 ? names.pieces(FRAME_BYTES) : List.of(ByteBuffer.allocate(0));
         for (int i = 0; i < pieces.size(); i++) {
-            segments.append(new ChangeFrame(false, i == pieces.size() - 1 ? nowCovered : coveredLog, pieces.get(i)));
+            segments.append(new ChangeFrame(false, i == pieces.size() - 1 ? nowCovered : cover, pieces.get(i)));
         }
-        coveredLog = nowCovered;
+        cover = nowCovered;
     }
 
     private long segmentBytes() {
@@ -284,6 +359,9 @@ public final class ChangeList {
     }
 
     private void giveUp(IOException cause) {
+        ofNewStore = null;
+        // No reader has a position, so none needs the expiries until now.
+        syncedExpiryMillis = listedExpiryMillis;
         try {
             segments.deleteAll();
         } catch (IOException e) {

@@ -1,17 +1,16 @@
 package io.ringtail.engine.changes;
 
-import io.ringtail.engine.record.Key;
 import java.util.List;
 
 /**
  * A stretch of a {@link ChangeList}. The reader owns it.
  *
  * @param isBroken whether the position that was asked for is gone. The page then has no names, and leads to the end
- * @param names of records, each once. Those of elements and pages have a subkey
+ * @param names each once
  * @param hasClearing whether a database was cleared within the stretch
  * @param end of the list. It covers all that was stored before the page was asked for
  */
-public record ChangePage(boolean isBroken, List<Key> names, boolean hasClearing, ChangePosition next, End end) {
+public record ChangePage(boolean isBroken, List<ChangedName> names, boolean hasClearing, ChangePosition next, End end) {
     /**
      * The end of a list at some moment.
      *

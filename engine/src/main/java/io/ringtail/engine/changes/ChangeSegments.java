@@ -8,6 +8,7 @@ import io.ringtail.engine.io.WritableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,10 +31,13 @@ final class ChangeSegments {
     private static final Pattern NAME = Pattern.compile("[0-9]{9}\\.chg");
     private static final int NUMBER_DIGITS = 9;
 
+    /** The number of the first segment of a list that is as old as its store. Other lists begin with the next one. */
+    private static final int OF_NEW_STORE = 0;
+
     private record Segment(long mark, long size) {}
 
     /** What the last frames of an earlier run say. */
-    record Recovered(WatchedPrefixes prefixes, long coveredLog) {}
+    record Recovered(WatchedPrefixes prefixes, ChangeFrame.Cover cover) {}
 
     private final FileSystem files;
     private final Path directory;
@@ -84,12 +88,12 @@ final class ChangeSegments {
         Path path = path(segments.lastKey());
         Segment last = segments.lastEntry().getValue();
         WatchedPrefixes prefixes = null;
-        long coveredLog = 0;
+        ChangeFrame.Cover cover = ChangeFrame.Cover.NONE;
         long end = FileHeader.SIZE;
         try (ReadableFile in = files.open(path)) {
             while (last.mark != 0 && ChangeFrame.read(in, end, last.size) instanceof ChangeFrame frame) {
                 end += frame.size();
-                coveredLog = frame.coveredLog();
+                cover = frame.cover();
                 prefixes = frame.hasPrefixes() ? WatchedPrefixes.decode(frame.payload()) : prefixes;
             }
         }
@@ -101,7 +105,7 @@ final class ChangeSegments {
             out.sync();
         }
         segments.put(segments.lastKey(), new Segment(last.mark, end));
-        return new Recovered(prefixes, coveredLog);
+        return new Recovered(prefixes, cover);
     }
 
     private Path path(int number) {
@@ -113,10 +117,12 @@ final class ChangeSegments {
         return current == null || current.position() >= segmentBytes;
     }
 
-    void begin(ChangeFrame prefixes) throws IOException {
+    /** @param hasAllOfStore whether the store has had no change under the prefixes that this list lacks */
+    void begin(ChangeFrame prefixes, boolean hasAllOfStore) throws IOException {
         sync();
         close();
-        int number = segments.isEmpty() ? 1 : segments.lastKey() + 1;
+        boolean isFirst = segments.isEmpty();
+        int number = isFirst ? (hasAllOfStore ? OF_NEW_STORE : OF_NEW_STORE + 1) : segments.lastKey() + 1;
         long mark = randoms.getAsLong() | 1;
         files.createDirectories(directory);
         WritableFile file = files.create(path(number));
@@ -126,7 +132,7 @@ final class ChangeSegments {
         append(prefixes);
         file.sync();
         files.syncDirectory(directory);
-        if (number == 1) {
+        if (isFirst) {
             files.syncDirectory(
                     Objects.requireNonNull(directory.toAbsolutePath().getParent()));
         }
@@ -142,6 +148,20 @@ final class ChangeSegments {
         if (current != null) {
             current.sync();
         }
+    }
+
+    /** See {@link ChangeList#beginning}. */
+    ChangePosition beginning(long watchVersion) throws IOException {
+        Segment first = segments.get(OF_NEW_STORE);
+        if (first == null) {
+            return ChangePosition.NONE;
+        }
+        ChangePosition start = ChangePosition.of(first.mark, OF_NEW_STORE, FileHeader.SIZE);
+        List<ChangeFrame> frames = new ArrayList<>();
+        boolean isWatched = read(start, 1, frames) != null
+                && !frames.isEmpty()
+                && WatchedPrefixes.decode(frames.getFirst().payload()).version() >= watchVersion;
+        return isWatched ? start : ChangePosition.NONE;
     }
 
     ChangePosition end() {

@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Names on their way to the change list. Each is its size as a varint, and then an internal key. The empty name stands
- * for the clearing of a database. Confined to one thread at a time.
+ * Names on their way to the change list. Each is its size as a varint, its kind, and an internal key. The empty name
+ * stands for the clearing of a database. Confined to one thread at a time.
  */
 final class NameBuffer {
     private static final byte[] EMPTY = {};
     private static final int VARINT_BYTES_MAX = 5;
     private static final int FIRST_CAPACITY = 256;
+    private static final byte WRITTEN = 0;
+    private static final byte HANDED_OVER = 1;
+    private static final byte EXPIRED = 2;
 
     private byte[] bytes = EMPTY;
     private int size;
@@ -24,19 +27,39 @@ final class NameBuffer {
         return size;
     }
 
-    void add(Key key) {
-        add(key.bytes(), key.size());
+    void add(Key key, boolean isHandedOver) {
+        begin(1 + key.size());
+        bytes[size++] = isHandedOver ? HANDED_OVER : WRITTEN;
+        addKey(key);
+    }
+
+    void addExpiry(Key key, long millis) {
+        begin(1 + Long.BYTES + key.size());
+        ByteBuffer.wrap(bytes, size, 1 + Long.BYTES).put(EXPIRED).putLong(millis);
+        size += 1 + Long.BYTES;
+        addKey(key);
     }
 
     void addClearing() {
-        add(EMPTY, 0);
+        begin(0);
     }
 
-    private void add(byte[] name, int nameSize) {
+    private void begin(int nameSize) {
         makeRoom(VARINT_BYTES_MAX + nameSize);
-        int at = Varints.put(bytes, size, nameSize);
-        System.arraycopy(name, 0, bytes, at, nameSize);
-        size = at + nameSize;
+        size = Varints.put(bytes, size, nameSize);
+    }
+
+    private void addKey(Key key) {
+        System.arraycopy(key.bytes(), 0, bytes, size, key.size());
+        size += key.size();
+    }
+
+    /** Of a name that {@link #forEachName} has found, and that is not empty. */
+    static ChangedName decode(ByteBuffer name) {
+        byte kind = name.get(0);
+        int keyAt = kind == EXPIRED ? 1 + Long.BYTES : 1;
+        Key key = new Key().setEncoded(name.array(), name.arrayOffset() + keyAt, name.limit() - keyAt);
+        return new ChangedName(key, kind == HANDED_OVER, kind == EXPIRED ? name.getLong(1) : 0);
     }
 
     /** Leaves this buffer empty, and without memory. */

@@ -35,6 +35,9 @@ public final class WatchedPrefixes {
     private final long version;
     private final Prefix[] sorted;
 
+    /** The databases whose prefix is empty. A follower watches all of them, and a write then searches nothing. */
+    private final boolean[] isWhole = new boolean[Key.MAX_DATABASES];
+
     /** @param version is the caller's, and is told to the readers of a list */
     public WatchedPrefixes(long version, Collection<Prefix> prefixes) {
         this.version = version;
@@ -43,6 +46,7 @@ public final class WatchedPrefixes {
             if (shortest.isEmpty()
                     || shortest.getLast().compareWith(prefix.database, prefix.bytes, 0, prefix.bytes.length) != 0) {
                 shortest.add(prefix);
+                isWhole[prefix.database] = prefix.bytes.length == 0;
             }
         }
         sorted = shortest.toArray(Prefix[]::new);
@@ -56,11 +60,18 @@ public final class WatchedPrefixes {
         return sorted.length == 0;
     }
 
+    public boolean hasSamePrefixes(WatchedPrefixes other) {
+        return Arrays.equals(sorted, other.sorted, ORDER);
+    }
+
     public boolean covers(Key key) {
         return covers(key.database(), key.bytes(), key.userKeyOffset(), key.userKeySize());
     }
 
     public boolean covers(int database, byte[] key, int offset, int size) {
+        if (isWhole[database]) {
+            return true;
+        }
         int low = 0;
         int high = sorted.length - 1;
         while (low <= high) {

@@ -160,6 +160,11 @@ public final class Causal {
                 && Versions.compare(expiryHlc, expiryActor, sibling.hlc, sibling.actor) >= 0;
     }
 
+    /** Whether an element that the header holds has an end of its own. It unpacks nothing. */
+    public boolean hasElementEnds() {
+        return elements.haveEnds();
+    }
+
     /** Whether anything in it ends, or was said not to. */
     boolean hasEnds() {
         boolean ends = hasExpiry || elements.haveEnds();

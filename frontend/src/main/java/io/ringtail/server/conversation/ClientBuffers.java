@@ -71,7 +71,11 @@ final class ClientBuffers {
         input.decoder.trim();
         pipeline.trim();
         long limit = loop.limits.idleMillis();
-        if (limit > 0 && idleMillis > limit && !session.isMonitor() && !session.isSubscribed()) {
+        if (limit > 0
+                && idleMillis > limit
+                && !session.isMonitor()
+                && !session.isSubscribed()
+                && !session.isFollower()) {
             owner.end();
         }
     }

@@ -4,6 +4,7 @@ import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Session;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
@@ -136,6 +137,19 @@ final class ClientHandle implements Connection {
     @Override
     public boolean takesPushes() {
         return target.isServing() && output.pushedBytes() <= output.limitBytes();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return wire.isOpen();
+    }
+
+    @Override
+    public CompletableFuture<Long> unsentBytes() {
+        CompletableFuture<Long> unsent = new CompletableFuture<>();
+        // Pushes take the inbox, and this must not overtake them. The task behind it runs when the turn has sent them.
+        loop.turns.post.inbox.add(() -> loop.turns.execute(() -> unsent.complete(output.count())));
+        return unsent;
     }
 
     private void pushHere(byte[] encoded) {

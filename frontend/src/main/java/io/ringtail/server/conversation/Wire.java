@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * What a {@link Conversation} needs of its client's socket. Confined to the event loop, except {@link #close}. It is an
+ * What a {@link Conversation} needs of its client's socket. Confined to the event loop, except {@link #close} and
+ * {@link #isOpen}. It is an
  * interface so that conversations know no sockets.
  */
 public interface Wire {

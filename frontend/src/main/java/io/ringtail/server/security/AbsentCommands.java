@@ -17,7 +17,7 @@ final class AbsentCommands {
     /** Of Redis up to 8.10, Valkey up to 9.1, and the modules that come with them. */
     private static final Pattern OF_REDIS = Pattern.compile(String.join(
             "|",
-            "failover|p?sync|replconf|replicaof|slaveof|migrate|restore-asking|pfdebug|pfselftest",
+            "failover|replicaof|slaveof|migrate|restore-asking|pfdebug|pfselftest",
             "clusterscan|trimslots|sflush|increx|msetex|b?lmovem|sunioncard|sdiffcard",
             "ar(count|del|delrange|get|getrange|grep|info|insert|lastitems|len|mget|mset|next|op|ring|scan|seek|set)",
             "v(add|card|dim|emb|getattr|info|ismember|links|randmember|range|rem|setattr|sim)",

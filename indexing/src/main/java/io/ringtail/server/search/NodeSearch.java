@@ -96,6 +96,13 @@ public final class NodeSearch {
     }
 
     private void topologyChanged() {
+        if (!isTicking && node.catalog().current().entries().isEmpty()) {
+            // The catalog has only feeds or followers. The files of an index that was dropped may still be here.
+            if (indexer != null && !isClosed) {
+                indexer.wake();
+            }
+            return;
+        }
         look();
         if (!isTicking) {
             isTicking = true;
@@ -139,7 +146,6 @@ public final class NodeSearch {
     private Indexing.Figures figures() {
         return new Indexing.Figures(
                 indexes.all().stream().map(this::figuresOf).toList(),
-                node.store().changeList().diskBytes(),
                 indexer == null ? 0 : indexer.lagMillis(),
                 indexer == null ? "Lucene is not on the class path" : indexer.failure(),
                 searches.requestCount(),

@@ -187,5 +187,9 @@ public enum Flaw {
     /** An index is committed before the commit log is synced, so a power cut leaves it ahead of the store. */
     INDEX_AHEAD_OF_LOG,
     /** A search believes a key of which its replica has the header, and not yet the fields. */
-    PARTIAL_KEY_BELIEVED
+    PARTIAL_KEY_BELIEVED,
+    /** A start does not list the changes of the commit log that the change list lacks. */
+    START_WITHOUT_LISTING,
+    /** A feed appends entries without checking that its position is still the stored one. */
+    FORMER_POSITION_UNCHECKED
 }

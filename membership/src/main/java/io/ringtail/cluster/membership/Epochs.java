@@ -8,8 +8,8 @@ import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.Vote;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingAhead;
-import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.transport.Calls;
@@ -47,9 +47,9 @@ final class Epochs {
     private @Nullable Ring toldRing;
 
     /** The last one that is on the disk, so that a restart watches no fewer prefixes. Null before the first. */
-    private @Nullable IndexCatalog catalog;
+    private @Nullable ReaderCatalog catalog;
 
-    private Consumer<IndexCatalog> catalogListener = unused -> {};
+    private Consumer<ReaderCatalog> catalogListener = unused -> {};
 
     private boolean isStopped;
     private long exchangeAtNanos;
@@ -147,7 +147,7 @@ final class Epochs {
         ringListeners.add(consumer);
     }
 
-    void whenCatalogChanged(Consumer<IndexCatalog> consumer) {
+    void whenCatalogChanged(Consumer<ReaderCatalog> consumer) {
         catalogListener = consumer;
     }
 
@@ -256,7 +256,7 @@ final class Epochs {
         if (now == null || current == null || now.epoch() < current.decidedEpoch()) {
             return;
         }
-        IndexCatalog decided = current.decided().catalog();
+        ReaderCatalog decided = current.decided().catalog();
         if ((now == toldRing && decided.equals(catalog)) || !tryKeep()) {
             return;
         }

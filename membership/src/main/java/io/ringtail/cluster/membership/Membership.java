@@ -5,8 +5,8 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.io.IOException;
@@ -129,7 +129,7 @@ public final class Membership {
     }
 
     /** Has the first catalog and each later one told, on the control loop. Called once, before {@link #start}. */
-    public void whenCatalogChanged(Consumer<IndexCatalog> consumer) {
+    public void whenCatalogChanged(Consumer<ReaderCatalog> consumer) {
         epochs.whenCatalogChanged(consumer);
     }
 

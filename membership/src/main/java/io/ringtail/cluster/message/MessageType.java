@@ -116,7 +116,10 @@ public enum MessageType {
     CHANGES_REPLY(79),
     /** A request to a search index, for some partitions. */
     SEARCH(80),
-    SEARCH_REPLY(81);
+    SEARCH_REPLY(81),
+    /** The keys that a page of a member's change list names, for a feed or a follower. */
+    NAMES(82),
+    NAMES_REPLY(83);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

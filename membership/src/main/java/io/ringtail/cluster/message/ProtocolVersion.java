@@ -92,6 +92,9 @@ public final class ProtocolVersion {
     /** From which on a topology may have search indexes, and nodes exchange their change lists. */
     public static final int SEARCH = 13;
 
+    /** NAMES, and feeds and followers in the catalog. */
+    public static final int FEEDS = 13;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

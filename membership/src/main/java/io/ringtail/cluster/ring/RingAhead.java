@@ -1,6 +1,6 @@
 package io.ringtail.cluster.ring;
 
-import io.ringtail.cluster.topology.IndexCatalog;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Topology;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public final class RingAhead {
 
     /** The ring of a topology: the one made last, if it is that one's. */
     public Ring of(Topology decided) {
-        Topology topology = decided.withCatalog(IndexCatalog.EMPTY);
+        Topology topology = decided.withCatalog(ReaderCatalog.EMPTY);
         Ring known = made;
         if (known == null || !known.topology().equals(topology)) {
             known = Ring.of(topology);

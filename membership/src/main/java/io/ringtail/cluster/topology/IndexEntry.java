@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One search index in the {@link IndexCatalog}. Texts have one character for each byte. Immutable.
+ * One search index in the {@link ReaderCatalog}. Texts have one character for each byte. Immutable.
  *
  * @param id the version of the catalog that brought this definition. An altered index has a new id
  * @param createdHlc the index is void once its database is cleared through this time
@@ -71,17 +71,17 @@ public record IndexEntry(
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static void writeText(MessageWriter out, String text) {
+    static void writeText(MessageWriter out, String text) {
         out.writeBytes(bytes(text), 0, text.length());
     }
 
-    private static String readText(MessageReader in) {
-        return text(in.readBytes(IndexCatalog.BYTES_MAX));
+    static String readText(MessageReader in) {
+        return text(in.readBytes(ReaderCatalog.BYTES_MAX));
     }
 
     private static List<String> readTexts(MessageReader in) {
         List<String> texts = new ArrayList<>();
-        for (int left = in.readVarint(IndexCatalog.BYTES_MAX); left > 0; left--) {
+        for (int left = in.readVarint(ReaderCatalog.BYTES_MAX); left > 0; left--) {
             texts.add(readText(in));
         }
         return texts;

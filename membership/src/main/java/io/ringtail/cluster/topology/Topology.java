@@ -35,7 +35,7 @@ public final class Topology {
     private final List<DatacenterRing> datacenterRings;
     private final Transition transition;
     private final boolean onlyOwnersVote;
-    private final IndexCatalog catalog;
+    private final ReaderCatalog catalog;
     /** Computed on first use; every thread computes the same. */
     private volatile @Nullable TransitionGoal goal;
 
@@ -81,12 +81,12 @@ public final class Topology {
         this.datacenterRings = List.copyOf(datacenterRings);
         this.transition = transition;
         this.onlyOwnersVote = false;
-        this.catalog = IndexCatalog.EMPTY;
+        this.catalog = ReaderCatalog.EMPTY;
         check();
         transition.check(this);
     }
 
-    private Topology(Topology other, boolean onlyOwnersVote, IndexCatalog catalog) {
+    private Topology(Topology other, boolean onlyOwnersVote, ReaderCatalog catalog) {
         this.clusterId = other.clusterId;
         this.clusterName = other.clusterName;
         this.epoch = other.epoch;
@@ -190,12 +190,12 @@ public final class Topology {
     }
 
     /** This epoch, with another catalog. Only {@link #withOnlyOwnersVoting} passes a catalog on. */
-    public Topology withCatalog(IndexCatalog other) {
+    public Topology withCatalog(ReaderCatalog other) {
         return other.equals(catalog) ? this : new Topology(this, onlyOwnersVote, other);
     }
 
     /** Empty in the topology of a ring, because a ring outlasts changes of the catalog. */
-    public IndexCatalog catalog() {
+    public ReaderCatalog catalog() {
         return catalog;
     }
 

@@ -338,7 +338,7 @@ public final class TopologyCodec {
                 version == VERSION_SETTLED ? Transition.NONE : readTransition(in, version, members, ringNames);
         boolean recounts = version >= VERSION_WITHOUT_MARK && in.readBoolean();
         int flags = version == VERSION ? in.readVarint(ONLY_OWNERS_VOTE | HAS_CATALOG | HAS_QUOTAS) : 0;
-        IndexCatalog catalog = (flags & HAS_CATALOG) == 0 ? IndexCatalog.EMPTY : IndexCatalog.read(in);
+        ReaderCatalog catalog = (flags & HAS_CATALOG) == 0 ? ReaderCatalog.EMPTY : ReaderCatalog.read(in);
         if ((flags & HAS_QUOTAS) != 0) {
             keyspaces.replaceAll(keyspace -> keyspace.withQuota(in.readLong()));
         }

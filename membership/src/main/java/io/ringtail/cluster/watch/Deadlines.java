@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class Deadlines {
     private static final int ENTRY_BYTES = 260;
 
+    /** A cache has millions of keys that expire in hours. Their deadlines would burden the collector all that time. */
+    private static final int FAR_SHARE = 32;
+
     /**
      * When an encoded key expires, as a whole or in part. Ordered by time, then by key.
      *
@@ -62,6 +65,7 @@ final class Deadlines {
     private final TreeSet<Deadline> byTime = new TreeSet<>();
     private Deadline horizon = Deadline.NEVER;
     private long bytes;
+    private long nearMillis = Long.MAX_VALUE;
 
     Deadlines(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -95,10 +99,19 @@ final class Deadlines {
         byKey.put(deadline.key, deadline);
         byTime.add(deadline);
         bytes += deadline.heapBytes();
-        while (bytes > bytesMax && !byTime.isEmpty()) {
+        while (!byTime.isEmpty() && bytes > bytesMaxUpTo(byTime.last())) {
             horizon = byTime.last();
             remove(horizon);
         }
+    }
+
+    private long bytesMaxUpTo(Deadline last) {
+        return last.millis > nearMillis ? bytesMax / FAR_SHARE : bytesMax;
+    }
+
+    /** Deadlines after this time are <i>far</i>. They are kept only while there are few deadlines. */
+    void nearUntil(long millis) {
+        nearMillis = millis;
     }
 
     @Nullable Deadline find(Key key) {

@@ -16,19 +16,29 @@ import java.util.List;
 final class ExpiryForecast {
     private ExpiryForecast() {}
 
-    /** The first moment after another at which a reader sees less of a record. */
-    static Deadline next(Key key, Record record, long afterMillis) {
+    /** The first moment after another at which a reader sees less of a record; {@link Long#MAX_VALUE} for none. */
+    static long nextMillis(Record record, long afterMillis) {
         if (!record.hasEnds() || (record.isCausal() && !record.isLive(afterMillis))) {
-            return Deadline.NEVER;
+            return Long.MAX_VALUE;
         }
-        long ownMillis = record.expireAtMillis() > afterMillis ? record.expireAtMillis() : Long.MAX_VALUE;
-        long firstMillis = record.collectionType() == CollectionType.HASH
+        long ownMillis = ownMillis(record, afterMillis);
+        return record.collectionType() == CollectionType.HASH && record.causal().hasElementEnds()
                 ? Math.min(
                         ownMillis, new ShownElements().of(record, afterMillis).nextEndMillis())
                 : ownMillis;
+    }
+
+    private static long ownMillis(Record record, long afterMillis) {
+        return record.expireAtMillis() > afterMillis ? record.expireAtMillis() : Long.MAX_VALUE;
+    }
+
+    /** The deadline at {@link #nextMillis}. */
+    static Deadline next(Key key, Record record, long afterMillis) {
+        long firstMillis = nextMillis(record, afterMillis);
         if (firstMillis == Long.MAX_VALUE) {
             return Deadline.NEVER;
         }
+        long ownMillis = ownMillis(record, afterMillis);
         Expiry first = at(key, record, firstMillis, ownMillis);
         long lastMillis = record.lastEndMillis();
         List<Expiry> expected =

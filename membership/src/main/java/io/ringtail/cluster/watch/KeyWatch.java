@@ -8,10 +8,8 @@ import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoppedClocks;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
-import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.Stripes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,8 +44,6 @@ public final class KeyWatch {
     private static final int SKEW_MILLIS = 1000;
 
     /** Of one task, so that other work gets the thread in between. */
-    private static final int SLOTS_PER_TASK = 256;
-
     private static final int DEADLINES_PER_TASK = 4096;
     private static final int OVERWRITTEN_MAX = 256;
 
@@ -62,6 +58,11 @@ public final class KeyWatch {
          * at the same moment follow as {@link Expiry.Kind#OTHER}, if fields are wanted.
          */
         void expired(Key key, Expiry expiry);
+
+        /** Whether the expiry of a key matters. The answer must stay the same. */
+        default boolean wants(Key key) {
+            return true;
+        }
 
         /** Whether expiries are to name their fields. */
         default boolean wantsFields() {
@@ -89,7 +90,6 @@ public final class KeyWatch {
     private final KeyListener ofStore;
     private final AtomicBoolean isSweeping = new AtomicBoolean();
     private volatile boolean isStopped;
-    private volatile boolean isWalking;
     private volatile boolean isPaused;
 
     private final RecentKeys<Expiry> reported;
@@ -110,6 +110,7 @@ public final class KeyWatch {
     private final ArrayDeque<Deadline> released = new ArrayDeque<>();
 
     private long resumedCount;
+    private final DeadlineWalk walk;
 
     /** Until this time the node may have missed writes, so that another node has reported their expiries. */
     private long absentMillis;
@@ -121,12 +122,15 @@ public final class KeyWatch {
         this.loop = loop;
         this.listener = listener;
         this.deadlines = new Deadlines(bytesMax);
+        this.walk = new DeadlineWalk(store, loop, listener, this::forecast, this::add);
         this.reported = new RecentKeys<>(bytesMax / 4);
         this.witnesses = new RecentKeys<>(bytesMax / 16);
         this.ofStore = new KeyListener() {
             @Override
             public void changed(Key key, Record written) {
-                noteWrite(key, written);
+                if (listener.wants(key)) {
+                    noteWrite(key, written);
+                }
                 changedInPlace(key, written.maxHlc(), written.maxActor());
             }
 
@@ -148,14 +152,33 @@ public final class KeyWatch {
     }
 
     public void start() {
+        start(clock.millis());
+    }
+
+    /** Also reports what has expired from an earlier time on, as far as the store still has it. */
+    public void start(long fromMillis) {
         noteAbsence();
         store.addKeyListener(ofStore);
-        beginWalk(Deadline.before(clock.millis()));
+        walk.begin(Deadline.before(fromMillis));
         tick();
+    }
+
+    /**
+     * All expiries up to this time have been reported, or are being reported under the store's write lock. Those of
+     * records that are yet to be written do not count.
+     */
+    public synchronized long reportedMillis() {
+        long openMillis = Math.min(deadlines.first().millis(), deadlines.horizon().millis());
+        openMillis = Math.min(openMillis, walk.openMillis());
+        for (Deadline parked : awaitingClocks) {
+            openMillis = Math.min(openMillis, parked.millis());
+        }
+        return Math.min(clock.millis(), openMillis) - 1;
     }
 
     public void stop() {
         isStopped = true;
+        walk.stop();
         store.removeKeyListener(ofStore);
     }
 
@@ -192,8 +215,14 @@ public final class KeyWatch {
         long writtenMillis = writersTime(key, written, known, nowMillis);
         // What repair brings may have expired long ago. A causal record also repeats what had expired before its write.
         long newsMillis = Math.max(nowMillis - LATE_MILLIS, Math.min(absentMillis, nowMillis - SKEW_MILLIS));
-        Deadline next = forecast(
-                key, written, written.isCausal() ? Math.max(newsMillis, writtenMillis - SKEW_MILLIS) : newsMillis);
+        long afterMillis = written.isCausal() ? Math.max(newsMillis, writtenMillis - SKEW_MILLIS) : newsMillis;
+        // Most writes to a cache end here, without having made any garbage.
+        if (known == null
+                && !key.hasSubkey()
+                && ExpiryForecast.nextMillis(written, afterMillis) > deadlines.horizon().millis()) {
+            return List.of();
+        }
+        Deadline next = forecast(key, written, afterMillis);
         if (key.hasSubkey() && next != Deadline.NEVER) {
             witnesses.put(Deadlines.copyOf(ExpiryCheck.owner(key)), next.key(), key.size());
         }
@@ -313,10 +342,11 @@ public final class KeyWatch {
             return;
         }
         loop.schedule(this::tick, TICK_MILLIS);
+        deadlines.nearUntil(clock.millis() + walk.restMillis());
         Deadline horizon = deadlines.horizon();
-        if (!isWalking && deadlines.hasRoom() && horizon.millis() < clock.millis() + WALK_AHEAD_MILLIS) {
+        if (!walk.isUnderWay() && deadlines.hasRoom() && horizon.millis() < clock.millis() + WALK_AHEAD_MILLIS) {
             deadlines.liftHorizon();
-            beginWalk(horizon);
+            walk.begin(horizon);
         }
         long count = store.stoppedClocks().resumedCount();
         if (count != resumedCount) {
@@ -449,39 +479,7 @@ public final class KeyWatch {
         return isWaiting;
     }
 
-    private void beginWalk(Deadline from) {
-        isWalking = true;
-        offerWalk(from, store.maxHlc(), 0);
-    }
-
-    private void offerWalk(Deadline from, long throughHlc, int slot) {
-        if (isStopped || slot == HashSlot.COUNT) {
-            isWalking = false;
-        } else if (!loop.offloadUnhurried(() -> walk(from, throughHlc, slot))) {
-            loop.schedule(() -> offerWalk(from, throughHlc, slot), TICK_MILLIS);
-        }
-    }
-
-    /** Records later than {@code throughHlc} are left out: their writes were heard. */
-    private void walk(Deadline from, long throughHlc, int slot) {
-        long lastToken = HashSlot.lastToken(slot + SLOTS_PER_TASK - 1);
-        try (StoreSession data = store.session();
-                RecordCursor cursor = data.scanVersions(HashSlot.firstToken(slot), lastToken)) {
-            while (!isStopped && cursor.next()) {
-                Record record = cursor.record();
-                if (record.hasEnds() && Long.compareUnsigned(record.maxHlc(), throughHlc) <= 0) {
-                    addFrom(from, forecast(cursor.key(), record, from.millis() - 1));
-                }
-            }
-        } catch (UncheckedIOException e) {
-            listener.failed(new IOException(e));
-        }
-        offerWalk(from, throughHlc, slot + SLOTS_PER_TASK);
-    }
-
-    private synchronized void addFrom(Deadline from, Deadline found) {
-        if (found.compareTo(from) >= 0) {
-            deadlines.add(found);
-        }
+    private synchronized void add(Deadline found) {
+        deadlines.add(found);
     }
 }

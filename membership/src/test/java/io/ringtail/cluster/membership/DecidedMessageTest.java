@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.message.DamagedMessages;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
-import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Topology;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DecidedMessageTest {
     private static final Topology TOPOLOGY = Topology.alone(
                     9, "c", new Member(7, "h", 1, 2, 1, "", ""), 2, List.of(Keyspace.DEFAULT))
-            .withCatalog(new IndexCatalog(5, List.of()));
+            .withCatalog(new ReaderCatalog(5, List.of()));
 
     private static byte[] encode(boolean isWhole, int version) {
         MessageWriter out = new MessageWriter();

@@ -34,7 +34,8 @@ final class Routes {
     private static final Request RESUME = OwnCommands.request("rt.transfers", "resume");
     private static final Request KEYS = OwnCommands.request("info", "keyspace");
     private static final Request INFO = OwnCommands.request(
-            "info", "server", "clients", "memory", "persistence", "stats", "cpu", "search", "quotas", "cluster");
+            "info", "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "search", "quotas",
+            "cluster");
 
     /** The status depends on the user, who may not read all keys. */
     private record Run(Account account, Request command) {}

@@ -15,7 +15,7 @@ final class IndexSummaryTest {
         List<Indexing.Index> indexes = IntStream.range(0, 1000)
                 .mapToObj(i -> new Indexing.Index(0, i + "x".repeat(1000), i, 0, i, i == 0 ? shareOfFirst : 1))
                 .toList();
-        return IndexSummary.ofNode(new Indexing.Figures(indexes, 0, lagMillis, null, 0, 0, 0));
+        return IndexSummary.ofNode(new Indexing.Figures(indexes, lagMillis, null, 0, 0, 0));
     }
 
     @Test

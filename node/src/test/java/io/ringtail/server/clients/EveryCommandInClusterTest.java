@@ -510,6 +510,15 @@ class EveryCommandInClusterTest {
             RT.READY
             RT.EVICT {t}a 0
             RT.COLLECT {t}a {t}b
+            RT.FEED CREATE feed PREFIX fed: STREAM {t}feed
+            RT.FEED LIST
+            RT.FEED DROP feed
+            RT.FEEDADD {t}fed {t}position MKSTREAM former next 2 event reset
+            RT.STATE {t}a DUMP
+            RT.OFFSET id
+            PSYNC ? none
+            SYNC now
+            REPLCONF listening-port 1
             RT.CHECKPOINT {t}a 0 0
             RT.TOPOLOGY
             RT.HINTS
@@ -627,7 +636,7 @@ class EveryCommandInClusterTest {
                     boolean isSubcommand = List.of("object", "xgroup", "xinfo", "memory", "acl", "client",
                             "command", "config",
                             "module", "slowlog", "commandlog", "hotkeys", "json.debug",
-                            "latency", "debug", "rt.backup", "cluster",
+                            "latency", "debug", "rt.backup", "rt.feed", "cluster",
                                     "pubsub", "script", "function")
                             .contains(words[0]) && words.length > 1;
                     requests.computeIfAbsent(isSubcommand ? words[0] + "|" + words[1] : words[0], each -> new ArrayList<>()).add(line);

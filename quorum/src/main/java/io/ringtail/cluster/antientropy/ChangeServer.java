@@ -16,6 +16,7 @@ import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.changes.ChangePage;
 import io.ringtail.engine.changes.ChangePosition;
+import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
@@ -97,7 +98,8 @@ public final class ChangeServer {
             lastEnd = page.end();
             List<ChangesMessage.Change> changes = new ArrayList<>();
             Record record = new Record();
-            for (Key key : page.names()) {
+            for (ChangedName name : page.names()) {
+                Key key = name.key();
                 Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
                 if (ring.replicas(keyspace, key.token()).contains(asker)) {
                     changes.add(new ChangesMessage.Change(key, RangeReader.digest(session, key, record)));

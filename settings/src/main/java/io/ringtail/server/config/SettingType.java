@@ -141,6 +141,14 @@ public interface SettingType {
     }
 
     /** A text of some form, kept as it is. */
+    /** What an export takes as its target, or {@code auto}. */
+    static SettingType server() {
+        return matching(
+                "auto|ringtail|SERVER",
+                "auto|ringtail|(redis|valkey)-([7-9]|[1-9][0-9]{1,2})\\.[0-9]{1,2}(\\.[0-9]+)?",
+                "auto, ringtail, or a server from version 7.0 on, such as redis-8.8 or valkey-9.1");
+    }
+
     private static SettingType matching(String placeholder, String regex, String form) {
         return of(placeholder, text -> {
             if (!text.matches(regex)) {

@@ -400,7 +400,14 @@ public final class Settings {
             "change-list-bytes-max",
             SettingType.bytes(1 << 20, 1L << 50),
             Long.toString(GIB),
-            "bytes of names of changed keys that a node keeps for search indexes");
+            "bytes of names of changed keys that a node keeps for search indexes, feeds and followers");
+    public static final Setting PSYNC_TARGET = changeable(
+            "psync-target",
+            SettingType.server(),
+            "auto",
+            "the server that follows this node, such as redis-7.4 or valkey-9.1; auto goes by what it announces");
+    public static final Setting PSYNC_JSON = changeable(
+            "psync-json", SettingType.yesNo(), "yes", "whether a follower that is no Ringtail gets JSON documents");
     public static final Setting SEARCH_TIMEOUT = changeable(
             "search-timeout",
             SettingType.number(1, 3_600_000, "MILLISECONDS"),

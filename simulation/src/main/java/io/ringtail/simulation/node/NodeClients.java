@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,7 @@ final class NodeClients {
     private final Store store;
     private final SimulatedLoop loop;
     private final SimulatedTransport transport;
+    private final SimulatedScheduler workerThreads;
     private final Runnable syncSoon;
     private final DirectClients clients;
     private final Map<Integer, ClientConnection> connections = new HashMap<>();
@@ -70,7 +72,12 @@ final class NodeClients {
         transport = machine.world().network().open(loop, kind, store.nodeId(), new NodeDialect(() -> node));
         NettyLoop iterations = new NettyLoop(loop);
         data.add(iterations, this);
-        clients = new DirectClients(iterations, services, new Workers(loop));
+        workerThreads = new SimulatedScheduler(loop, machine.random());
+        // A feed scans and reads large keys on workers, and those wait for other nodes.
+        Executor workers = setup.program().hasSearch() ? workerThreads::start : task -> {
+            boolean ignored = loop.offload(task);
+        };
+        clients = new DirectClients(iterations, services, new Workers(workers));
         loop.atTurnEnd(this::takeReplies);
     }
 
@@ -90,18 +97,18 @@ final class NodeClients {
         }
     }
 
-    /** Workers are beside the loop, and nobody's threads. */
+    /** Runs the tasks of workers in the way that it is given, and has no threads itself. */
     private static final class Workers extends ThreadPoolExecutor {
-        private final SimulatedLoop loop;
+        private final Executor executor;
 
-        private Workers(SimulatedLoop loop) {
+        private Workers(Executor executor) {
             super(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
-            this.loop = loop;
+            this.executor = executor;
         }
 
         @Override
         public void execute(Runnable task) {
-            boolean ignored = loop.offload(task);
+            executor.execute(task);
         }
     }
 
@@ -200,6 +207,7 @@ final class NodeClients {
     }
 
     void close() {
+        boolean ignored = workerThreads.stop();
         clients.close();
     }
 

@@ -64,8 +64,8 @@ final class NodeData implements DataSource, ClusterView {
     }
 
     /**
-     * The threads of long commands can wait for other nodes. Workers run on the world's thread and cannot: only commands
-     * of a node that is alone come to one.
+     * Simulated threads can wait for other nodes. Other workers run on the world's thread and cannot: only commands of
+     * a node that is alone come to one.
      */
     @Override
     public Execution workerExecution() {

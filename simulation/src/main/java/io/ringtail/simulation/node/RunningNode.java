@@ -25,7 +25,7 @@ import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.cluster.topology.IndexCatalog;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
@@ -47,12 +47,16 @@ import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.sstable.Compression;
 import io.ringtail.search.index.IndexHome;
 import io.ringtail.server.Server;
+import io.ringtail.server.changes.NameMessages;
 import io.ringtail.server.checkpoint.CheckpointCommand;
 import io.ringtail.server.checkpoint.Checkpointer;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.DataCommands;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.config.Configuration;
+import io.ringtail.server.feed.FeedCommands;
+import io.ringtail.server.feed.Feeds;
 import io.ringtail.server.orphan.CollectCommand;
 import io.ringtail.server.search.command.SearchCommands;
 import io.ringtail.simulation.Entrance;
@@ -135,6 +139,7 @@ final class RunningNode implements SimulatedNode {
     private final Services services;
     private final StoreSession reader;
     private final @Nullable SimulatedSearch search;
+    private final @Nullable Feeds feeds;
     private boolean syncing;
     private @Nullable Topology fingerprinted;
     private String fingerprint = "";
@@ -155,6 +160,9 @@ final class RunningNode implements SimulatedNode {
                 .withSources(new StoreSources(
                         machine.clock()::millis, machine.world()::nowNanos, machine.random()::nextLong))
                 .withoutThreads();
+        if (setup.flaws().contains(Flaw.START_WITHOUT_LISTING)) {
+            UnlistedStart.plant(machine.disk(), DIRECTORY);
+        }
         store = Store.open(options, new StoreListener() {
             @Override
             public void durable(long position) {
@@ -188,7 +196,7 @@ final class RunningNode implements SimulatedNode {
                         new MembershipListener() {
                             @Override
                             public void joined(Topology topology) {
-                                epochBegan(topology.withCatalog(IndexCatalog.EMPTY));
+                                epochBegan(topology.withCatalog(ReaderCatalog.EMPTY));
                             }
 
                             @Override
@@ -222,6 +230,9 @@ final class RunningNode implements SimulatedNode {
         search = setup.program().hasSearch()
                 ? new SimulatedSearch(node, services, loops.getFirst(), DIRECTORY, indexes.get())
                 : null;
+        feeds = setup.program().hasSearch()
+                ? new Feeds(services, node, new NameMessages(node), loops.getFirst().ownCommands(), new Survey(node))
+                : null;
     }
 
     private void register(CommandTable table) {
@@ -230,6 +241,7 @@ final class RunningNode implements SimulatedNode {
         CheckpointCommand.register(table);
         if (setup.program().hasSearch()) {
             SearchCommands.register(table, () -> Objects.requireNonNull(search).context());
+            FeedCommands.register(table, () -> Objects.requireNonNull(feeds));
         }
     }
 

@@ -29,6 +29,7 @@ import io.ringtail.server.search.indexer.Indexer;
 import io.ringtail.server.search.indexer.KeyReader;
 import io.ringtail.server.search.indexer.KeyReaders;
 import io.ringtail.server.search.indexer.OpenIndex;
+import io.ringtail.simulation.Program;
 import io.ringtail.simulation.check.IndexEqualsStore.Documents;
 import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.simulation.world.SimulatedMachine;
@@ -52,9 +53,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedSearch {
     private static final long[] COMMIT_MILLIS = {200, 1_000, 3_000};
-
-    /** In the smallest lists, positions break all the time. */
-    private static final long[] LIST_BYTES = {2 << 10, 8 << 10, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20};
 
     private static final int DOCUMENTS_MAX = 10_000;
 
@@ -80,7 +78,7 @@ final class SimulatedSearch {
         SimulatedLoop loop = clients.loop();
         SimulatedMachine machine = loop.machine();
         long seed = machine.world().seed();
-        node.store().changeList().bytesMax(LIST_BYTES[Math.floorMod(seed, LIST_BYTES.length)]);
+        node.store().changeList().bytesMax(Program.listBytes(seed));
         Executor threads = task -> {
             if (!loop.offload(task)) {
                 throw new RejectedExecutionException();

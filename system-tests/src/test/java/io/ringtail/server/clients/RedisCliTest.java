@@ -273,15 +273,16 @@ class RedisCliTest {
     }
 
     @Test
-    void evalRunsAFile(@TempDir Path directory) throws Exception {
+    void rdbFetchesAFileAndEvalRunsOne(@TempDir Path directory) throws Exception {
+        ask("set", "in-the-file", "1");
         Path dump = directory.resolve("dump.rdb");
         Program.Result rdb = cli("--rdb", dump.toString());
-        assertThat(rdb.exitCode()).isEqualTo(1);
-        assertThat(rdb.output()).contains("SYNC with master failed: -ERR unknown command 'SYNC'");
-        assertThat(dump).doesNotExist();
-        Program.Result functions = cli("--functions-rdb", dump.toString());
-        assertThat(functions.exitCode()).isEqualTo(1);
-        assertThat(functions.output()).contains("ERR unknown command 'REPLCONF'");
+        assertThat(rdb.exitCode()).as(rdb.output()).isZero();
+        assertThat(dump).content(StandardCharsets.ISO_8859_1).startsWith("REDIS00").contains("in-the-file");
+        Path code = directory.resolve("functions.rdb");
+        Program.Result functions = cli("--functions-rdb", code.toString());
+        assertThat(functions.exitCode()).as(functions.output()).isZero();
+        assertThat(code).content(StandardCharsets.ISO_8859_1).startsWith("REDIS00").doesNotContain("in-the-file");
         Path script = Files.writeString(directory.resolve("script.lua"), "return 1");
         assertThat(cli("--eval", script.toString(), "key", ",", "argument").output())
                 .isEqualTo("1\n");

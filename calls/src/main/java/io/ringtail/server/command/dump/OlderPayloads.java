@@ -1,9 +1,11 @@
 package io.ringtail.server.command.dump;
 
+import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.server.collection.StreamId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /** Rewrites what {@code DUMP} answers here, so that Redis 7.0 reads it. Pure. */
 public final class OlderPayloads {
@@ -14,7 +16,11 @@ public final class OlderPayloads {
 
     /** Whether it is a stream that has the state of {@code XADD … IDMP} or of {@code XNACK}. */
     public static boolean needsRedis88(byte[] payload) {
-        return payload[0] == StreamDump.WITH_RELEASED;
+        return needsRedis88(payload[0]);
+    }
+
+    public static boolean needsRedis88(int type) {
+        return type == StreamDump.WITH_RELEASED;
     }
 
     /**
@@ -84,6 +90,23 @@ public final class OlderPayloads {
             ids.add(in.raw(StreamId.SIZE));
         }
         return ids;
+    }
+
+    /** A hash with fields that expire, in the form of Valkey 9 or else without those expiries. */
+    public static byte[] asHash(byte[] payload, boolean isForValkey) {
+        ElementChanges fields =
+                Objects.requireNonNull(DumpPayload.parse(payload, 0, payload.length, _ -> {}).elements());
+        RdbWriter out = new RdbWriter(payload.length);
+        out.type(isForValkey ? DumpPayload.HASH_OF_VALKEY : DumpPayload.HASH);
+        out.length(fields.count());
+        for (int i = 0; i < fields.count(); i++) {
+            out.string(fields.name(i));
+            out.string(fields.value(i));
+            if (isForValkey) {
+                out.millis(fields.endMillis(i) == 0 ? -1 : fields.endMillis(i));
+            }
+        }
+        return out.finish().copy();
     }
 
     /** Whether it is a hash with fields that expire. */

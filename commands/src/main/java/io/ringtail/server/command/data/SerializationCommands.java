@@ -27,7 +27,7 @@ import io.ringtail.server.command.module.ModuleType;
  * Values carried to and from Redis: {@code DUMP} and {@code RESTORE}. Stateless; each handler is confined to the thread
  * that runs its call. The bytes are {@link DumpPayload}'s.
  */
-final class SerializationCommands {
+public final class SerializationCommands {
     private static final CommandException BUSY_KEY =
             new CommandException("BUSYKEY Target key name already exists.");
     private static final CommandException INVALID_FREQUENCY =
@@ -70,7 +70,7 @@ final class SerializationCommands {
     }
 
     /** Of what has been read into {@link Call#record}. */
-    static RdbWriter payloadOf(Call call, Key key) {
+    public static RdbWriter payloadOf(Call call, Key key) {
         OpenTree tree = WholeTrees.open(call, key);
         if (tree != null) {
             CollectionType type = WholeTrees.checkSize(call, tree).type();

@@ -32,13 +32,13 @@ public final class Indexing {
      */
     public record Figures(
             List<Index> indexes,
-            long changeListBytes,
+
             long lagMillis,
             @Nullable String failure,
             long queries,
             long failedQueries,
             int cursors) {
-        public static final Figures NONE = new Figures(List.of(), 0, 0, null, 0, 0, 0);
+        public static final Figures NONE = new Figures(List.of(), 0, null, 0, 0, 0);
 
         public long diskBytes() {
             return indexes.stream().mapToLong(Index::diskBytes).sum();

@@ -39,6 +39,7 @@ public record Services(
         Pause pause,
         Indexing indexing,
         Quotas quotas,
+        ChangeReaders readers,
         Metrics metrics,
         SlowLog slowLog,
         LatencyEvents latencyEvents,

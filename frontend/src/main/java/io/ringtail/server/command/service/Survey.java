@@ -32,7 +32,8 @@ public final class Survey {
         STEP_BACK,
         CONDITION,
         LAST_BACKUP,
-        QUOTA_BYTES
+        QUOTA_BYTES,
+        FEEDS
     }
 
     private final ClusterNode node;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientReplies implements HeldReply.Owner {
 
-    private static final int SHOWINGS_MAX = 3;
+    public static final int SHOWINGS_MAX = 3;
 
     /** So many turns may wait for other nodes before the client is no longer read. */
     private static final int MANY = 128;

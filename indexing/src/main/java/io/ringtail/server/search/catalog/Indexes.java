@@ -1,8 +1,8 @@
 package io.ringtail.server.search.catalog;
 
 import io.ringtail.cluster.node.ClusterNode;
-import io.ringtail.cluster.topology.IndexCatalog;
 import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * concurrent use.
  */
 public final class Indexes {
-    private record Parsed(IndexCatalog catalog, List<SearchIndex> indexes) {}
+    private record Parsed(ReaderCatalog catalog, List<SearchIndex> indexes) {}
 
     private final ClusterNode node;
-    private volatile Parsed parsed = new Parsed(IndexCatalog.EMPTY, List.of());
+    private volatile Parsed parsed = new Parsed(ReaderCatalog.EMPTY, List.of());
 
     public Indexes(ClusterNode node) {
         this.node = node;
@@ -60,7 +60,7 @@ public final class Indexes {
     /** Each definition is parsed once. Two threads may both do that for a new catalog, with equal results. */
     private List<SearchIndex> withVoid() {
         Parsed known = parsed;
-        IndexCatalog catalog = node.catalog().current();
+        ReaderCatalog catalog = node.catalog().current();
         if (known.catalog != catalog) {
             Map<Long, SearchIndex> byId = new HashMap<>();
             known.indexes.forEach(index -> byId.put(index.id(), index));

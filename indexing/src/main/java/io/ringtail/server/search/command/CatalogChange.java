@@ -2,7 +2,7 @@ package io.ringtail.server.search.command;
 
 import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.node.NodeCatalog;
-import io.ringtail.cluster.topology.IndexCatalog;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.server.search.catalog.Indexes;
@@ -21,7 +21,7 @@ public final class CatalogChange {
     private @Nullable SearchException refusal;
 
     /** What was proposed last. Another node may have had it decided, and then it must not be made a second time. */
-    private @Nullable IndexCatalog proposed;
+    private @Nullable ReaderCatalog proposed;
 
     private CatalogChange(Indexes indexes, int database, Consumer<CatalogEdit> edit) {
         this.indexes = indexes;
@@ -42,7 +42,7 @@ public final class CatalogChange {
         return propose(catalog, indexes, 0, _ -> {});
     }
 
-    private IndexCatalog next(IndexCatalog now) {
+    private ReaderCatalog next(ReaderCatalog now) {
         refusal = null;
         if (now.equals(proposed)) {
             return now;

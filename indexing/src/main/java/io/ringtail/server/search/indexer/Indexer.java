@@ -6,6 +6,7 @@ import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.changes.ChangePage;
 import io.ringtail.engine.changes.ChangePosition;
+import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.engine.changes.WatchedPrefixes;
 import io.ringtail.engine.record.Inodes;
 import io.ringtail.engine.record.Key;
@@ -220,7 +221,8 @@ public final class Indexer {
         Topology topology = node.ring().topology();
         // The elements of a key are listed beside the key, which is read once for all of them.
         Set<ByteBuffer> seen = new HashSet<>();
-        for (Key name : page.names()) {
+        for (ChangedName changed : page.names()) {
+            Key name = changed.key();
             if (!seen.add(ByteBuffer.wrap(name.bytes(), 0, name.subkeyOffset()))) {
                 continue;
             }
@@ -303,7 +305,7 @@ public final class Indexer {
         lagNanos = page.next().isBefore(pursued) ? loop.nanoTime() - pursuedNanos : 0;
         // Once writes are held back, they wait until the indexer has reached the end.
         if (lagNanos > LAG_NANOS_MAX && !indexing.holdsAny()) {
-            indexing.holdBack(node.catalog().current().watchedPrefixes());
+            indexing.holdBack(node.catalog().current().indexedPrefixes());
         } else if (lagNanos == 0) {
             indexing.holdBack(WatchedPrefixes.NONE);
         }

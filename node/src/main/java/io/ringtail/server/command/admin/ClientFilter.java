@@ -145,9 +145,10 @@ final class ClientFilter {
 
     private Predicate<Session> ofType() {
         return switch (call.quoted(at).toUpperCase(Locale.ROOT)) {
-            case "NORMAL" -> session -> !session.isSubscribed();
+            case "NORMAL" -> session -> !session.isSubscribed() && !session.isFollower();
             case "PUBSUB" -> Session::isSubscribed;
-            case "MASTER", "PRIMARY", "REPLICA", "SLAVE" -> _ -> false;
+            case "REPLICA", "SLAVE" -> Session::isFollower;
+            case "MASTER", "PRIMARY" -> _ -> false;
             default -> throw new CommandException("ERR Unknown client type '" + call.quoted(at) + "'");
         };
     }

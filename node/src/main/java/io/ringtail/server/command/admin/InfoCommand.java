@@ -18,6 +18,8 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.cluster.Shares;
+import io.ringtail.server.command.service.ChangeReaders.FeedFigures;
+import io.ringtail.server.command.service.ChangeReaders.FollowerFigures;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.Indexing;
@@ -270,6 +272,7 @@ final class InfoCommand {
         String refusal = services.data().writeRefusal();
         NodeUse.Disk disk = NodeUse.Disk.of(Path.of(services.configuration().text(Settings.DATA_DIR)));
         LastBackup backup = services.data().lastBackup();
+        ClusterView view = services.data().cluster();
         lines.add("loading", 0)
                 .add("async_loading", 0)
                 .add("rdb_changes_since_last_save", data.memtableEntries())
@@ -290,6 +293,7 @@ final class InfoCommand {
                 .add("table_files", data.tableCount())
                 .add("table_bytes", data.tableBytes())
                 .add("disk_used_bytes", data.logBytes() + data.tableBytes())
+                .add("change_list_bytes", view == null ? 0 : view.node().catalog().changeListBytes())
                 .add("disk_free_bytes", disk.freeBytes())
                 .add("disk_total_bytes", disk.totalBytes())
                 .add("log_written_bytes", data.logBytesWritten())
@@ -348,13 +352,31 @@ final class InfoCommand {
                 .add("slowlog_entries", services.slowLog().size());
     }
 
-    /** No node is another's master or replica; tools that look for a role find the one that takes writes. */
+    /**
+     * No node is another's master or replica; tools that look for a role find the one that takes writes. Followers are
+     * not listed as replicas, because clients would read from them.
+     */
     private void replication(Lines lines, Call call) {
         lines.add("role", "master")
                 .add("connected_slaves", 0)
                 .add("master_failover_state", "no-failover")
                 .add("master_replid", services.runId())
                 .add("master_repl_offset", services.data().statistics().bytesWritten());
+        // A transaction or a script holds up others while it waits.
+        List<FollowerFigures> followers =
+                services.readers().followers(!call.job().isInTransaction() && !call.inScript());
+        lines.add("followers", followers.size())
+                .add("followers_behind_millis",
+                        followers.stream().mapToLong(FollowerFigures::behindMillis).max().orElse(0))
+                .add("followers_left_out", followers.stream().mapToLong(FollowerFigures::leftOut).max().orElse(0));
+        for (int i = 0; i < followers.size(); i++) {
+            FollowerFigures of = followers.get(i);
+            lines.add("follower" + i, "addr=" + of.address() + ",state=" + of.state() + ",offset=" + of.offset()
+                    + ",behind=" + of.behindMillis() + ",left_out=" + of.leftOut());
+        }
+        List<FeedFigures> feeds = services.readers().feeds();
+        lines.add("feeds", feeds.size())
+                .add("feeds_behind_millis", feeds.stream().mapToLong(FeedFigures::behindMillis).max().orElse(0));
     }
 
     private void cluster(Lines lines, Call call) {
@@ -495,7 +517,6 @@ final class InfoCommand {
                 .add("search_built_percent",
                         indexes.stream().mapToInt(Indexing.Index::builtPercent).min().orElseThrow())
                 .add("search_disk_bytes", figures.diskBytes())
-                .add("search_change_list_bytes", figures.changeListBytes())
                 .add("search_indexer_stopped", figures.failure() == null ? 0 : 1)
                 .add("search_indexer_lag_millis", figures.lagMillis())
                 .add("search_queries", figures.queries())

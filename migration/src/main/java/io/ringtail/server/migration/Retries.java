@@ -18,8 +18,12 @@ final class Retries {
 
     /** Every error reply is thrown. */
     static Reply call(RemoteServer server, Object... words) throws IOException {
+        return call(Answerer.of(server), words);
+    }
+
+    static Reply call(Answerer server, Object... words) throws IOException {
         List<byte[]> request = RemoteServer.request(words);
-        Reply reply = ask(server, request);
+        Reply reply = askAll(server, List.of(request)).getFirst();
         if (reply instanceof Reply.Failure failure) {
             throw server.refusal(Words.upperCase(request, 0), failure);
         }
@@ -33,15 +37,18 @@ final class Retries {
 
     /** The replies, in the order of the requests. Lasting error replies are among them. */
     static List<Reply> askAll(RemoteServer server, List<List<byte[]>> requests) throws IOException {
+        return askAll(Answerer.of(server), requests);
+    }
+
+    static List<Reply> askAll(Answerer server, List<List<byte[]>> requests) throws IOException {
         List<Reply> replies = new ArrayList<>(Collections.nCopies(requests.size(), new Reply.Nil()));
         int[] open = IntStream.range(0, requests.size()).toArray();
-        Backoff backoff = new Backoff(server.endpoint());
+        Backoff backoff = new Backoff(server.patienceMillis());
         while (true) {
-            for (int index : open) {
-                server.send(requests.get(index));
-            }
-            for (int index : open) {
-                replies.set(index, server.receive());
+            List<Reply> answered =
+                    server.exchange(IntStream.of(open).mapToObj(requests::get).toList());
+            for (int i = 0; i < open.length; i++) {
+                replies.set(open[i], answered.get(i));
             }
             open = IntStream.of(open)
                     .filter(index -> ReplyVerdict.of(replies.get(index)).mayPass())

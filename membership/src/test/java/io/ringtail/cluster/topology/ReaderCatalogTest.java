@@ -10,14 +10,18 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.engine.record.Key;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class IndexCatalogTest {
+class ReaderCatalogTest {
     private static final Topology PLAIN =
             Topology.alone(1, "c", new Member(7, "h", 1, 2, 1, "", ""), 2, List.of(Keyspace.DEFAULT));
     private static final IndexEntry BOOKS = entry(0, List.of("book:", "\u00ff\0"), "title");
-    private static final IndexCatalog CATALOG =
-            IndexCatalog.EMPTY.next(List.of(BOOKS, entry(3, List.of(""), "").withAliases(List.of("a", "b"))));
+    private static final ReaderCatalog CATALOG = ReaderCatalog.EMPTY
+            .next(List.of(BOOKS, entry(3, List.of(""), "").withAliases(List.of("a", "b"))))
+            .nextWithFeeds(List.of(new FeedEntry(2, 3, "f", "\u00ff", "s", 5, FeedEntry.Stage.BEGINS_NOW)))
+            .nextWithFollowed(new TreeMap<>(Map.of(7L, 3L)));
 
     private static IndexEntry entry(int database, List<String> prefixes, String field) {
         return new IndexEntry(1, database, "n\u00e4me", List.of(), -2, 5, prefixes, List.of("SCHEMA", field, "TEXT"));
@@ -37,7 +41,7 @@ class IndexCatalogTest {
 
     @Test
     void aCatalogTravelsWithItsTopology() {
-        for (IndexCatalog catalog : List.of(IndexCatalog.EMPTY, CATALOG, CATALOG.next(List.of()))) {
+        for (ReaderCatalog catalog : List.of(ReaderCatalog.EMPTY, CATALOG, CATALOG.next(List.of()))) {
             for (boolean isMarked : List.of(false, true)) {
                 Topology read = decode(DamagedMessages.readerOf(
                         encode(PLAIN.withCatalog(catalog).withOnlyOwnersVoting(isMarked))));
@@ -60,18 +64,18 @@ class IndexCatalogTest {
 
         assertThat(next).isNotEqualTo(PLAIN);
         assertThat(next.epoch()).isEqualTo(PLAIN.epoch());
-        assertThat(next.revision()).isEqualTo(PLAIN.revision() + 1);
+        assertThat(next.revision()).isEqualTo(PLAIN.revision() + CATALOG.version());
     }
 
     @Test
     void aCatalogIsBounded() {
-        IndexEntry large = entry(0, List.of(""), "f".repeat(IndexCatalog.BYTES_MAX));
+        IndexEntry large = entry(0, List.of(""), "f".repeat(ReaderCatalog.BYTES_MAX));
 
-        assertThat(CATALOG.next(Collections.nCopies(IndexCatalog.INDEXES_MAX, BOOKS))
+        assertThat(CATALOG.next(Collections.nCopies(ReaderCatalog.INDEXES_MAX, BOOKS))
                         .version())
-                .isEqualTo(2);
+                .isEqualTo(CATALOG.version() + 1);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> CATALOG.next(Collections.nCopies(IndexCatalog.INDEXES_MAX + 1, BOOKS)));
+                .isThrownBy(() -> CATALOG.next(Collections.nCopies(ReaderCatalog.INDEXES_MAX + 1, BOOKS)));
         assertThatIllegalArgumentException().isThrownBy(() -> CATALOG.next(List.of(large)));
     }
 

@@ -156,11 +156,26 @@ public final class Importer implements Closeable {
         } else if (!IGNORED.contains(name)) {
             progress.commands++;
             try {
-                replay.apply(words);
+                if (isLargeRestore(name, words)) {
+                    long endMillis = Words.number(words, 2);
+                    byte[] key = words.get(1);
+                    long heldMillis = endMillis == 0 ? 0 : expiries.hold(replay.database, key, null, endMillis);
+                    restore(key, heldMillis, words.get(3));
+                } else {
+                    replay.apply(words);
+                }
             } catch (CommandException e) {
                 destination.refuse(replay.database, words, name + ": " + e.getMessage());
             }
         }
+    }
+
+    /** A Ringtail sends a collection whole after each change. */
+    private static boolean isLargeRestore(String name, List<byte[]> words) {
+        return name.equals("RESTORE")
+                && Words.find(words, 4, "ABSTTL") > 0
+                && words.get(3).length > RESTORED_BYTES_MAX
+                && Rebuilding.isCollection(words.get(3));
     }
 
     boolean isInTransaction() {

@@ -7,7 +7,6 @@ import io.ringtail.server.command.Doubles;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.RdbWriter;
 import io.ringtail.server.command.dump.TreeDump;
-import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,14 +24,14 @@ import java.util.List;
 final class PagedValue implements Closeable {
     private static final int PAGE_ELEMENTS = 256;
 
-    private final RemoteServer server;
+    private final Answerer server;
     private final byte[] key;
     private final FileChannel elements;
     private int type;
     private long count;
     private boolean hasEnds;
 
-    PagedValue(RemoteServer server, byte[] key, Path directory) throws IOException {
+    PagedValue(Answerer server, byte[] key, Path directory) throws IOException {
         this.server = server;
         this.key = key;
         this.elements = Spool.temporaryFile(directory);
@@ -128,15 +127,25 @@ final class PagedValue implements Closeable {
         return type;
     }
 
+    /** Of what {@link #writeTo} writes. */
+    long size() throws IOException {
+        return head().size() + elements.size();
+    }
+
     void writeTo(OutputStream out) throws IOException {
+        RdbWriter head = head();
+        out.write(head.array(), 0, head.size());
+        Channels.newInputStream(elements.position(0)).transferTo(out);
+    }
+
+    private RdbWriter head() {
         RdbWriter head = new RdbWriter(0);
         if (type == DumpPayload.HASH_WITH_ENDS) {
             // Ends are counted from this time on, beginning with 1.
             head.millis(1);
         }
         head.length(count);
-        out.write(head.array(), 0, head.size());
-        Channels.newInputStream(elements.position(0)).transferTo(out);
+        return head;
     }
 
     @Override

@@ -26,7 +26,7 @@ final class MasterLink implements Closeable {
     private final Endpoint source;
     private final Spool spool;
     private final byte[] buffer = new byte[64 << 10];
-    private String history = "?";
+    private volatile String history = "?";
 
     private volatile RemoteServer master;
     private volatile boolean isStreaming;
@@ -34,6 +34,7 @@ final class MasterLink implements Closeable {
     private volatile long startOffset;
     private volatile long snapshotBytes;
     private volatile long appliedOffset;
+    private volatile long receivedOffset;
 
     MasterLink(Endpoint source, Spool spool) throws IOException {
         this.source = source;
@@ -61,6 +62,15 @@ final class MasterLink implements Closeable {
     /** Bytes in the spool before the first command; 0 until the snapshot has come whole. */
     long snapshotBytes() {
         return snapshotBytes;
+    }
+
+    String history() {
+        return history;
+    }
+
+    /** The replication offset behind what has come. It may lie within a command. */
+    long receivedOffset() {
+        return receivedOffset;
     }
 
     /** Redis' replication offset of a place in the spool. */
@@ -93,7 +103,7 @@ final class MasterLink implements Closeable {
 
     private String synchronize(long offset) throws IOException {
         // Redis 2.8 refuses this, and goes on without it.
-        Reply ignored = master.ask("REPLCONF", "capa", "eof", "capa", "psync2");
+        Reply ignored = master.ask("REPLCONF", "capa", "eof", "capa", "psync2", "capa", "ringtail");
         // Without this Valkey 9 sends no fields that expire, and hangs up. Redis refuses it.
         ignored = master.ask("REPLCONF", "version", "9.0.0");
         master.send(request("PSYNC", history, offset));
@@ -148,6 +158,7 @@ final class MasterLink implements Closeable {
             }
             spool.write(buffer, count);
             offset += count;
+            receivedOffset = offset;
         }
     }
 

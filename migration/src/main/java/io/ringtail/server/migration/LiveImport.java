@@ -3,16 +3,11 @@ package io.ringtail.server.migration;
 import io.ringtail.server.command.dump.RdbInput;
 import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.Endpoint;
-import io.ringtail.server.remote.RemoteServer;
-import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a running Redis as its replica. It works in rounds: it asks Redis for its replication offset, and applies
@@ -22,12 +17,12 @@ public final class LiveImport {
     private static final long IDLE_MILLIS = 100;
     private static final long CURRENT_MILLIS = 1_000;
     private static final long ROUND_NANOS_MIN = 2_000_000;
-    private static final Pattern OFFSET = Pattern.compile("master_repl_offset:(\\d{1,18})");
+    
 
     private final Endpoint source;
     private final Importer importer;
     private final BooleanSupplier isStopped;
-    private @Nullable RemoteServer asked;
+    
 
     /** @param isStopped once it is true, the import applies what Redis has taken until then, and ends */
     public LiveImport(Endpoint source, Importer importer, BooleanSupplier isStopped) {
@@ -38,17 +33,22 @@ public final class LiveImport {
 
     /** @param follows whether to go on after the first round */
     public void run(Path spoolDirectory, boolean follows) throws IOException {
-        long ignored = sourceOffset();
-        try (Spool spool = new Spool(spoolDirectory);
+        try (SourceOffset offset = new SourceOffset(source);
+                Spool spool = new Spool(spoolDirectory);
                 MasterLink link = new MasterLink(source, spool)) {
             link.start();
             RdbInput in = new RdbInput(spool, "the data from " + source);
             copySnapshot(spool, link, in);
             // Indexes come behind the keys, so that the snapshot does not wait for the indexer.
             importer.copyIndexes(source);
-            follow(spool, link, in, follows);
-        } finally {
-            disconnect();
+            follow(spool, link, offset, in, follows);
+            if (offset.isRingtail()) {
+                // Its stream has only keys and functions.
+                importer.copyIndexes(source);
+            }
+            if (offset.leftOut() > 0) {
+                importer.progress.leaveOut(offset.leftOut() + " keys", "the log of the source names them");
+            }
         }
     }
 
@@ -71,23 +71,29 @@ public final class LiveImport {
         importer.progress.say("the snapshot is copied");
     }
 
-    private void follow(Spool spool, MasterLink link, RdbInput in, boolean follows) throws IOException {
+    private void follow(Spool spool, MasterLink link, SourceOffset offset, RdbInput in, boolean follows)
+            throws IOException {
         while (true) {
             boolean isLast = !follows || isStopped.getAsBoolean();
             long startNanos = System.nanoTime();
-            long goal;
+            Long goal;
             try {
-                goal = sourceOffset();
+                goal = offset.ask(link.history());
             } catch (IOException e) {
                 goOnWithoutSource(spool, in, isLast, e);
                 continue;
             }
-            while (link.offsetOf(in.offset()) < goal) {
+            // A source that is still sending its older writes tells no goal. What has come by then is applied.
+            long reached = goal == null ? link.receivedOffset() : goal;
+            while (link.offsetOf(in.offset()) < reached) {
                 importer.command(Words.read(in));
                 importer.progress.maybeTell(() -> behind(startNanos));
             }
             importer.destination.drain();
             link.applied(link.offsetOf(in.offset()));
+            if (goal == null) {
+                continue;
+            }
             if (isLast) {
                 return;
             }
@@ -126,32 +132,5 @@ public final class LiveImport {
     private static String behind(long roundStartNanos) {
         long millis = millisSince(roundStartNanos);
         return millis < CURRENT_MILLIS ? "following, " + millis + " ms behind" : "catching up";
-    }
-
-    private long sourceOffset() throws IOException {
-        boolean isNew = asked == null;
-        RemoteServer server = asked == null ? RemoteServer.connect(source) : asked;
-        asked = server;
-        try {
-            Matcher offset = OFFSET.matcher(Replies.text(server.call("INFO", "replication")));
-            if (!offset.find()) {
-                throw new IOException(source + " tells no replication offset: it has to be Redis 2.8 or later");
-            }
-            return Long.parseLong(offset.group(1));
-        } catch (IOException e) {
-            disconnect();
-            if (isNew) {
-                throw e;
-            }
-            // Redis may have closed the connection because it was idle.
-            return sourceOffset();
-        }
-    }
-
-    private void disconnect() throws IOException {
-        if (asked != null) {
-            asked.close();
-            asked = null;
-        }
     }
 }

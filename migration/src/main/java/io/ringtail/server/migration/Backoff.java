@@ -14,7 +14,11 @@ final class Backoff {
     private long firstFailureNanos;
 
     Backoff(Endpoint server) {
-        patienceNanos = TimeUnit.MILLISECONDS.toNanos(server.timeoutMillis());
+        this(server.timeoutMillis());
+    }
+
+    Backoff(int patienceMillis) {
+        patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
     }
 
     /** To be called after a failure. Returns false, at once, when it is time to give up. */

@@ -1,0 +1,128 @@
+package io.ringtail.server.psync;
+
+import io.ringtail.server.session.Connection;
+import io.ringtail.server.session.Session;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of a follower. A sender waits while the follower has not taken what it was given, so a follower that
+ * reads nothing costs a fixed amount of memory. One thread sends; any thread may close it.
+ */
+final class FollowerLink {
+
+    static final int CHUNK_BYTES = 64 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerLink.class);
+    private static final long UNSENT_BYTES_MAX = 4 * CHUNK_BYTES;
+
+    /** As Redis' {@code repl-timeout}. */
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final long PAUSE_NANOS_MIN = 100_000;
+    private static final long PAUSE_NANOS_MAX = 50_000_000;
+    private static final int LINE_FEED_MILLIS = 1_000;
+    private static final byte[] LINE_FEED = {'\n'};
+
+    final Session session;
+    private final Connection connection;
+
+    /** At most so many bytes are unsent. */
+    private long unsentBytes;
+
+    /** Guarded by this. */
+    private boolean sendsLineFeeds;
+
+    FollowerLink(Session session) {
+        this.session = session;
+        connection = session.connection();
+    }
+
+    boolean isOpen() {
+        return connection.isOpen();
+    }
+
+    void close() {
+        connection.kill();
+    }
+
+    /** Keeps the follower from giving up while its snapshot is made. */
+    synchronized void beginLineFeeds() {
+        sendsLineFeeds = true;
+        // Not a timer of an event loop: a push on the client's own loop would overtake those of the sender.
+        CompletableFuture.delayedExecutor(LINE_FEED_MILLIS, TimeUnit.MILLISECONDS)
+                .execute(this::sendLineFeed);
+    }
+
+    private synchronized void sendLineFeed() {
+        if (sendsLineFeeds && isOpen()) {
+            connection.push(LINE_FEED);
+            beginLineFeeds();
+        }
+    }
+
+    synchronized void endLineFeeds() {
+        sendsLineFeeds = false;
+    }
+
+    boolean sendLine(String line) {
+        return send((line + "\r\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns false if the connection is closed. The array must not change afterwards. */
+    boolean send(byte[] bytes) {
+        if (!awaitUnsent(UNSENT_BYTES_MAX)) {
+            return false;
+        }
+        connection.push(bytes);
+        unsentBytes += bytes.length;
+        return true;
+    }
+
+    /** Sends a chunk of a file, or what is left before an end. Returns its size, or 0 if the connection is closed. */
+    int send(FileChannel file, long offset, long end) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - offset));
+        while (chunk.hasRemaining()) {
+            if (file.read(chunk, offset + chunk.position()) < 0) {
+                throw new EOFException("a temporary file has lost its end");
+            }
+        }
+        return send(chunk.array()) ? chunk.limit() : 0;
+    }
+
+    void closeWhenSent() {
+        if (awaitUnsent(0)) {
+            connection.dismiss();
+        }
+    }
+
+    private boolean awaitUnsent(long bytesMax) {
+        long movedNanos = System.nanoTime();
+        for (long pauseNanos = 0; unsentBytes > bytesMax && isOpen(); ) {
+            LockSupport.parkNanos(pauseNanos);
+            pauseNanos = Math.clamp(2 * pauseNanos, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
+            long before = unsentBytes;
+            // The loop answers nothing once the server stops.
+            unsentBytes = connection
+                    .unsentBytes()
+                    .completeOnTimeout(before, 1, TimeUnit.SECONDS)
+                    .join();
+            if (unsentBytes < before) {
+                movedNanos = System.nanoTime();
+            } else if (System.nanoTime() - movedNanos > STALL_NANOS) {
+                LOG.warn("closed the follower {}: it has read nothing for a minute", session.peer());
+                close();
+                return false;
+            }
+        }
+        return isOpen();
+    }
+}

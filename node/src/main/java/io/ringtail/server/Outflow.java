@@ -1,0 +1,24 @@
+package io.ringtail.server;
+
+import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.server.changes.NameMessages;
+import io.ringtail.server.command.service.Services;
+import io.ringtail.server.command.service.Survey;
+import io.ringtail.server.feed.Feeds;
+import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.psync.FollowerRuns;
+
+/** What passes the changes of the cluster on from one node: feeds and followers. Made and closed by {@link Upkeep}. */
+record Outflow(Feeds feeds, FollowerRuns followers) {
+
+    static Outflow of(Services services, ClusterNode node, Survey survey, OwnCommands own) {
+        NameMessages messages = new NameMessages(node);
+        return new Outflow(
+                new Feeds(services, node, messages, own, survey), new FollowerRuns(services, node, messages, own));
+    }
+
+    void close() {
+        feeds.close();
+        followers.close();
+    }
+}
