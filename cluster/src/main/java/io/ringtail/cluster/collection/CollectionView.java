@@ -20,7 +20,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * {@link OpenCollection} or an {@link OpenTree}. Each thread that runs commands has one; confined to that thread.
  */
 public final class CollectionView implements ElementTracker {
+
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private static final int STEPS_PER_SEEK = 64;
     private static final int STEPS_PER_ROUND_TRIP = 512;
 
@@ -196,8 +198,9 @@ public final class CollectionView implements ElementTracker {
         if (counted != null) {
             return counted.count() == 0;
         }
-        boolean isEmpty = gather(key, header, ThreadLocalRandom.current().nextLong(), 1, false)
-                .isEmpty();
+        // Any start will do. One that follows from the header lets a simulated run repeat itself.
+        boolean isEmpty =
+                gather(key, header, header.maxHlc() * GOLDEN_RATIO, 1, false).isEmpty();
         if (isEmpty) {
             node.fieldCounts.foundEmpty(overlay, key, header);
         }
