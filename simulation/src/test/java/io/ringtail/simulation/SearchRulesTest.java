@@ -2,7 +2,11 @@ package io.ringtail.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Rare cases of search, played step by step. */
@@ -95,6 +99,40 @@ class SearchRulesTest {
             stage.pass(1_500);
 
             assertThat(stage.insist(2, SEARCH)).isEqualTo("1 k");
+        }
+    }
+
+    @Test
+    void aSearchBeginsAgainWhenTheHeaderOfAHashOvertakesItsFields() {
+        assertThat(searchWhileAHeaderArrives()).startsWith("1 key");
+        assertThat(searchWhileAHeaderArrives(Flaw.PARTIAL_KEY_BELIEVED)).isEqualTo("0");
+    }
+
+    private static String searchWhileAHeaderArrives(Flaw... flaws) {
+        try (Stage stage = Stage.withSearch(3, flaws)) {
+            String key = stage.keysLedBy(0).getFirst();
+            String write = IntStream.range(0, 200)
+                    .mapToObj(i -> " f" + i + " " + "x".repeat(100))
+                    .collect(Collectors.joining("", "HSET " + key + " n 1", ""));
+            assertThat(stage.insist(0, write + ";" + CREATE)).isEqualTo("OK");
+            stage.pass(SAVE_MILLIS);
+
+            // The answer with which node 2 catches up is older than the next write, and waits on its way.
+            stage.lose((_, to, type) -> type == MessageType.CHANGES && to == 1);
+            stage.cut(0, 2, true);
+            CompletableFuture<String> found = stage.send(2, SEARCH + " FILTER n 1 1");
+            stage.pass(10);
+            assertThat(stage.ask(0, "MULTI;DEL " + key + ";" + write + ";EXEC")).isEqualTo("1 201");
+
+            // This read has to ask node 2, and repairs the header there.
+            stage.lose((_, to, type) -> type == MessageType.CHANGES ? to == 1 : to == 0);
+            assertThat(stage.ask(1, "EXISTS " + key)).isEqualTo("1");
+            stage.pass(20);
+
+            stage.lose((_, to, type) -> to == 2 && (type == MessageType.PROPOSE || type == MessageType.WRITE));
+            stage.cut(0, 2, false);
+            stage.passUntil(found::isDone);
+            return found.join();
         }
     }
 }

@@ -49,8 +49,8 @@ final class Stage implements AutoCloseable {
         this(flaws, new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, versions), versions.size());
     }
 
-    static Stage withSearch(int nodes) {
-        return new Stage(Set.of(), Deployment.withSearch(new SplittableRandom(1), SyncPolicy.ALWAYS), nodes);
+    static Stage withSearch(int nodes, Flaw... flaws) {
+        return new Stage(Set.of(flaws), Deployment.withSearch(new SplittableRandom(1), SyncPolicy.ALWAYS), nodes);
     }
 
     private Stage(Set<Flaw> flaws, Deployment deployment, int nodes) {
