@@ -65,17 +65,6 @@ public final class Simulation {
     private static final double DUPLICATES_MAX = 0.05;
     private static final int SINGLE_NODE_ONE_IN = 6;
 
-    /** Families are drawn twice as often: they have the most kinds of commands. */
-    private static final List<StrictWorkload.Kind> WORKLOADS = List.of(StrictWorkload.Kind.FAMILIES,
-            StrictWorkload.Kind.FAMILIES, StrictWorkload.Kind.HOT_KEYS, StrictWorkload.Kind.QUEUES,
-            StrictWorkload.Kind.LONG_COMMANDS);
-
-    /** Tests know many of the seeds below this one. From here on, every tenth strict run has search. */
-    private static final long FIRST_SEARCH_SEED = 1_007;
-
-    /** The same for feeds. */
-    private static final long FIRST_FEED_SEED = 10_003;
-
     /** No clock jumps: a single node shows an expired key again when its clock is set back. */
     private static final Set<Fault.Kind> OF_SINGLE_NODE = EnumSet.of(Fault.Kind.CRASH, Fault.Kind.POWER_LOSS,
             Fault.Kind.PAUSE, Fault.Kind.SLOW_NODE, Fault.Kind.DISK_STALL, Fault.Kind.DISK_FULL);
@@ -180,24 +169,10 @@ public final class Simulation {
         RandomGenerator choices = new SplittableRandom(seed).split();
         boolean isSingle = choices.nextInt(SINGLE_NODE_ONE_IN) == 0 && options.nodes() == 0;
         SyncPolicy syncPolicy = choices.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
-        StrictWorkload.Kind workload = drawWorkload(seed, options.workloads(), choices);
+        StrictWorkload.Kind workload = WorkloadChoice.of(seed, options.workloads(), choices);
         Simulation simulation = new Simulation(seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy,
                 workload == StrictWorkload.Kind.SEARCH || workload == StrictWorkload.Kind.FEED);
         return simulation.run(() -> simulation.workStrictly(workload));
-    }
-
-    private static StrictWorkload.Kind drawWorkload(
-            long seed, Set<StrictWorkload.Kind> allowed, RandomGenerator choices) {
-        List<StrictWorkload.Kind> others = WORKLOADS.stream().filter(allowed::contains).toList();
-        boolean isSearchSeed = seed >= FIRST_SEARCH_SEED && (seed - FIRST_SEARCH_SEED) % 10 == 0;
-        boolean isFeedSeed = seed >= FIRST_FEED_SEED && (seed - FIRST_FEED_SEED) % 10 == 0;
-        boolean maySearch = allowed.contains(StrictWorkload.Kind.SEARCH);
-        if (allowed.contains(StrictWorkload.Kind.FEED) && (isFeedSeed || (others.isEmpty() && !maySearch))) {
-            return StrictWorkload.Kind.FEED;
-        }
-        return maySearch && (isSearchSeed || others.isEmpty())
-                ? StrictWorkload.Kind.SEARCH
-                : others.get(choices.nextInt(others.size()));
     }
 
     /** Mostly the feed begins before the faults. One that begins among them may lack the positions of some members. */

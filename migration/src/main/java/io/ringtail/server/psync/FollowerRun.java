@@ -71,7 +71,7 @@ final class FollowerRun {
      *
      * @param mayResume whether it has sent {@code PSYNC}, and not {@code SYNC}
      */
-    record Wish(String address, Handshake.Extent extent, boolean mayResume, ExportTarget target, boolean takesJson) {}
+    record Terms(String address, Handshake.Extent extent, boolean mayResume, ExportTarget target, boolean takesJson) {}
 
     /** What the snapshot and the changes of one follower are read with. */
     record Tools(
@@ -87,7 +87,7 @@ final class FollowerRun {
     }
 
     final String id;
-    final Wish wish;
+    final Terms terms;
     final FollowerLag lag = new FollowerLag(System.nanoTime());
     final LeftOut leftOut;
     private final Parts parts;
@@ -108,14 +108,14 @@ final class FollowerRun {
     private boolean hasSentLength;
 
     /** @param copying lets one follower at a time make its snapshot */
-    FollowerRun(Parts parts, FollowerLink first, Wish wish, WatchOfAll watch, Semaphore copying) {
+    FollowerRun(Parts parts, FollowerLink first, Terms terms, WatchOfAll watch, Semaphore copying) {
         this.parts = parts;
         this.first = first;
-        this.wish = wish;
+        this.terms = terms;
         byte[] random = new byte[ID_BYTES];
         ThreadLocalRandom.current().nextBytes(random);
         id = HexFormat.of().formatHex(random);
-        leftOut = new LeftOut(wish.address, wish.takesJson);
+        leftOut = new LeftOut(terms.address, terms.takesJson);
         reads = new StateReads(parts.node, parts.own, StateCommand.Form.DUMP);
         thread = Thread.ofPlatform().name("follower").daemon().unstarted(() -> run(watch, copying));
     }
@@ -143,7 +143,7 @@ final class FollowerRun {
     /** Returns false if the follower needs a full copy. */
     boolean resume(FollowerLink link, long offset) {
         ReplicationStream begun = stream;
-        return begun != null && !isEnded && wish.mayResume && begun.resume(link, offset);
+        return begun != null && !isEnded && terms.mayResume && begun.resume(link, offset);
     }
 
     /** Whether it has left without loading its snapshot, and a rest since that copy is not over yet. */
@@ -178,13 +178,13 @@ final class FollowerRun {
         try {
             serve(watch, copying);
         } catch (CancellationException e) {
-            LOG.info("the follower {} has gone", wish.address);
+            LOG.info("the follower {} has gone", terms.address);
         } catch (IOException | CommandException e) {
             refuse(String.valueOf(e.getMessage()));
-            LOG.warn("the follower {} is given up: {}", wish.address, e.getMessage());
+            LOG.warn("the follower {} is given up: {}", terms.address, e.getMessage());
         } catch (RuntimeException | OutOfMemoryError e) {
             refuse("internal error");
-            LOG.error("the follower {} is given up", wish.address, e);
+            LOG.error("the follower {} is given up", terms.address, e);
         } finally {
             end();
         }
@@ -206,7 +206,7 @@ final class FollowerRun {
                 answers,
                 this::await,
                 leftOut,
-                sink -> new StateExport(answers, wish.target, parts.directory, sink, leftOut));
+                sink -> new StateExport(answers, terms.target, parts.directory, sink, leftOut));
         List<Library> libraries = libraries();
         first.beginLineFeeds();
         long watchVersion;
@@ -216,14 +216,14 @@ final class FollowerRun {
             }
             try {
                 copyStartNanos = System.nanoTime();
-                watchVersion = wish.extent == Handshake.Extent.ALL ? beginReader(watch) : 0;
+                watchVersion = terms.extent == Handshake.Extent.ALL ? beginReader(watch) : 0;
                 copy(tools, file);
             } finally {
                 copying.release();
             }
             send(file);
         }
-        if (wish.extent == Handshake.Extent.ALL) {
+        if (terms.extent == Handshake.Extent.ALL) {
             follow(tools, () -> watch.isHeld(watchVersion), libraries);
         } else {
             first.closeWhenSent();
@@ -251,16 +251,16 @@ final class FollowerRun {
     }
 
     private void copy(Tools tools, FileChannel file) throws IOException {
-        if (wish.mayResume) {
+        if (terms.mayResume) {
             boolean ignored = first.sendLine("+FULLRESYNC " + id + " 0");
         }
-        boolean hasKeys = wish.extent != Handshake.Extent.FUNCTIONS;
+        boolean hasKeys = terms.extent != Handshake.Extent.FUNCTIONS;
         long keys = new SnapshotFile(parts, tools, file).write(hasKeys ? databases() : 0);
         // An import asks for the indexes itself.
-        if (hasKeys && !wish.target.isRingtail()) {
+        if (hasKeys && !terms.target.isRingtail()) {
             leftOut.leaveOutIndexes(parts.node.catalog().current().entries().size());
         }
-        LOG.info("the follower {} gets a snapshot of {} keys and {} bytes", wish.address, keys, file.size());
+        LOG.info("the follower {} gets a snapshot of {} keys and {} bytes", terms.address, keys, file.size());
     }
 
     private void send(FileChannel file) throws IOException {
@@ -278,7 +278,7 @@ final class FollowerRun {
         ChangeReader begun = Objects.requireNonNull(reader);
         List<Library> libraries = ofSnapshot;
         try (ReplicationStream opened =
-                new ReplicationStream(parts.directory, first, wish.mayResume ? AWAY_NANOS_MAX : 0, () -> isEnded)) {
+                new ReplicationStream(parts.directory, first, terms.mayResume ? AWAY_NANOS_MAX : 0, () -> isEnded)) {
             stream = opened;
             ChangeSender changes = new ChangeSender(opened, tools, lag, copyStartNanos);
             sender = changes;

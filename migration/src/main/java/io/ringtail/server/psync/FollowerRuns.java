@@ -53,7 +53,7 @@ public final class FollowerRuns {
     }
 
     /** Has a client get a snapshot, and what it has asked for besides. */
-    synchronized void begin(Session session, FollowerRun.Wish wish) {
+    synchronized void begin(Session session, FollowerRun.Terms terms) {
         if (isClosed) {
             throw new CommandException("ERR the server is stopping");
         }
@@ -61,8 +61,8 @@ public final class FollowerRuns {
             throw new CommandException("ERR a follower needs all members to be upgraded");
         }
         for (FollowerRun former : runs) {
-            if (former.wish.address().equals(wish.address())
-                    && wish.mayResume()
+            if (former.terms.address().equals(terms.address())
+                    && terms.mayResume()
                     && !former.link().isOpen()) {
                 replace(former);
             }
@@ -76,7 +76,7 @@ public final class FollowerRuns {
             away.end();
             runs.remove(away);
         }
-        FollowerRun run = new FollowerRun(parts, new FollowerLink(session), wish, watch, copying);
+        FollowerRun run = new FollowerRun(parts, new FollowerLink(session), terms, watch, copying);
         runs.add(run);
         session.becomeFollower();
         run.start();
@@ -87,7 +87,7 @@ public final class FollowerRuns {
         if (former.hasRefusedSnapshotWithin(REST_FACTOR, REST_NANOS_MIN)) {
             String reason = "has not loaded its last snapshot, and gets no other one for a while. It may lack memory or"
                     + " the JSON module, or be older than psync-target says";
-            WARNINGS.warn("the follower {} {}", former.wish.address(), reason);
+            WARNINGS.warn("the follower {} {}", former.terms.address(), reason);
             throw new CommandException("ERR this follower " + reason);
         }
         former.end();
@@ -100,7 +100,7 @@ public final class FollowerRuns {
             return false;
         }
         session.becomeFollower();
-        LOG.info("the follower {} goes on at offset {}", run.wish.address(), offset);
+        LOG.info("the follower {} goes on at offset {}", run.terms.address(), offset);
         return true;
     }
 
@@ -124,7 +124,7 @@ public final class FollowerRuns {
     public synchronized void everySecond() {
         runs.removeIf(FollowerRun::hasEnded);
         if (!isClosed) {
-            watch.tidy(runs.stream().anyMatch(run -> run.wish.extent() == Handshake.Extent.ALL));
+            watch.tidy(runs.stream().anyMatch(run -> run.terms.extent() == Handshake.Extent.ALL));
         }
     }
 
@@ -146,7 +146,7 @@ public final class FollowerRuns {
     private static FollowerFigures figuresOf(FollowerRun run, long neededOffset) {
         long offset = run.lag.acknowledgedOffset();
         return new FollowerFigures(
-                run.wish.address(),
+                run.terms.address(),
                 run.state(),
                 Math.max(0, offset),
                 offset >= neededOffset ? 0 : run.lag.behindMillis(System.nanoTime()),

@@ -114,7 +114,7 @@ public final class PsyncCommands {
         runs.get()
                 .begin(
                         session,
-                        new FollowerRun.Wish(
+                        new FollowerRun.Terms(
                                 handshake.address(session),
                                 handshake.extent(),
                                 mayResume,

@@ -4,22 +4,10 @@ import static io.ringtail.server.command.CommandFlag.LOADING;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.antientropy.RepairCounters;
-import io.ringtail.cluster.clock.HybridLogicalClock;
-import io.ringtail.cluster.leader.Availability;
-import io.ringtail.cluster.message.ProtocolVersion;
-import io.ringtail.cluster.node.ClusterNode;
-import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.TokenRanges;
-import io.ringtail.cluster.topology.Member;
-import io.ringtail.cluster.topology.Topology;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.command.cluster.Shares;
-import io.ringtail.server.command.service.ChangeReaders.FeedFigures;
-import io.ringtail.server.command.service.ChangeReaders.FollowerFigures;
 import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.Indexing;
@@ -33,7 +21,6 @@ import io.ringtail.server.metrics.CollectorPauses;
 import io.ringtail.server.metrics.LatencyHistogram;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.NodeUse;
-import io.ringtail.server.peer.PeerMetrics;
 import io.ringtail.server.security.Account;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Topic;
@@ -47,7 +34,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -56,28 +42,22 @@ import java.util.stream.IntStream;
  * not (replicas) is left out, or stands as the zero it is. Safe for concurrent use.
  */
 final class InfoCommand {
-    /** What a section writes its lines with. */
-    private record Lines(StringBuilder text) {
-        Lines add(String name, Object value) {
-            text.append(name).append(':').append(value).append("\r\n");
-            return this;
-        }
-    }
-
     private static final Set<String> ONLY_ON_REQUEST = Set.of("Commandstats", "Latencystats");
 
     private final Services services;
-    private final Map<String, BiConsumer<Lines, Call>> sections = new LinkedHashMap<>();
+    private final ClusterSections ofCluster;
+    private final Map<String, BiConsumer<InfoLines, Call>> sections = new LinkedHashMap<>();
     private final AnsweredKeyCount answeredKeys = new AnsweredKeyCount();
 
     private InfoCommand(Services services) {
         this.services = services;
+        ofCluster = new ClusterSections(services);
         sections.put("Server", this::server);
         sections.put("Clients", this::clients);
         sections.put("Memory", this::memory);
         sections.put("Persistence", this::persistence);
         sections.put("Stats", this::stats);
-        sections.put("Replication", this::replication);
+        sections.put("Replication", ofCluster::replication);
         sections.put("CPU", this::cpu);
         sections.put("Modules", (lines, _) -> ModuleList.descriptions().forEach(text -> lines.add("module", text)));
         sections.put("Search", this::search);
@@ -85,7 +65,7 @@ final class InfoCommand {
         sections.put("Commandstats", this::commandStats);
         sections.put("Errorstats", this::errorStats);
         sections.put("Latencystats", this::latencyStats);
-        sections.put("Cluster", this::cluster);
+        sections.put("Cluster", ofCluster::cluster);
         sections.put("Keyspace", this::keyspace);
     }
 
@@ -104,7 +84,7 @@ final class InfoCommand {
             boolean isNamed = names(call, name.toUpperCase(Locale.ROOT));
             if (wantsAll || isNamed || (wantsUsual && !ONLY_ON_REQUEST.contains(name))) {
                 text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
-                writer.accept(new Lines(text), call);
+                writer.accept(new InfoLines(text), call);
             }
         });
         call.reply().verbatim("txt", text.toString());
@@ -114,7 +94,7 @@ final class InfoCommand {
         return IntStream.range(1, call.count()).anyMatch(i -> call.is(i, word));
     }
 
-    private void server(Lines lines, Call call) {
+    private void server(InfoLines lines, Call call) {
         Metrics metrics = services.metrics();
         long uptime = metrics.uptimeSeconds();
         Session session = call.job().session();
@@ -139,7 +119,7 @@ final class InfoCommand {
                 .add("config_file", services.configuration().file() == null ? "" : services.configuration().file().path());
     }
 
-    private void clients(Lines lines, Call call) {
+    private void clients(InfoLines lines, Call call) {
         int maxInput = 0;
         long maxOutput = 0;
         int paused = 0;
@@ -152,7 +132,7 @@ final class InfoCommand {
         }
         WatchedKeys watched = WatchedKeys.of(services.sessions().all());
         lines.add("connected_clients", services.sessions().count())
-                .add("cluster_connections", ofLinks(link -> link.connects.sum() - link.breaks.sum()))
+                .add("cluster_connections", ofCluster.sumOfLinks(link -> link.connects.sum() - link.breaks.sum()))
                 .add("maxclients", services.configuration().text(Settings.MAXCLIENTS))
                 .add("client_recent_max_input_buffer", maxInput)
                 .add("client_recent_max_output_buffer", maxOutput)
@@ -169,7 +149,7 @@ final class InfoCommand {
                 .add("monitor_clients", services.sessions().monitors().size());
     }
 
-    private void quotas(Lines lines, Call call) {
+    private void quotas(InfoLines lines, Call call) {
         List<Quotas.Use> keyspaces = services.quotas().uses();
         List<Account.Use> users = services.security().accounts().limited();
         lines.add("keyspaces_over_quota", keyspaces.stream().filter(Quotas.Use::isExceeded).count())
@@ -189,13 +169,7 @@ final class InfoCommand {
         }
     }
 
-    /** The sum of a figure of the links to other nodes. */
-    private long ofLinks(ToLongFunction<PeerMetrics.Link> figure) {
-        ClusterView view = services.data().cluster();
-        return view == null ? 0 : view.sumOfLinks(figure);
-    }
-
-    private void memory(Lines lines, Call call) {
+    private void memory(InfoLines lines, Call call) {
         DataStatistics data = services.data().statistics();
         ServerMemory now = ServerMemory.now(data);
         long datasetBytes = data.memtableBytes() + data.residentBytes() + data.cacheBytes();
@@ -267,7 +241,7 @@ final class InfoCommand {
         return String.format(Locale.ROOT, "%.2f%s", bytes / Math.pow(1024, power), "BKMGT".charAt(power));
     }
 
-    private void persistence(Lines lines, Call call) {
+    private void persistence(InfoLines lines, Call call) {
         DataStatistics data = services.data().statistics();
         String refusal = services.data().writeRefusal();
         NodeUse.Disk disk = NodeUse.Disk.of(Path.of(services.configuration().text(Settings.DATA_DIR)));
@@ -305,7 +279,7 @@ final class InfoCommand {
                 .add("compaction_running", data.compactionRunning() ? 1 : 0);
     }
 
-    private void stats(Lines lines, Call call) {
+    private void stats(InfoLines lines, Call call) {
         Metrics metrics = services.metrics();
         DataStatistics data = services.data().statistics();
         Messaging messaging = services.messaging();
@@ -316,8 +290,8 @@ final class InfoCommand {
                 .add("commands_per_second", String.format(Locale.ROOT, "%.1f", rates.decayingCommandsPerSecond()))
                 .add("total_net_input_bytes", metrics.receivedBytes())
                 .add("total_net_output_bytes", metrics.sentBytes())
-                .add("total_net_repl_input_bytes", ofLinks(link -> link.bytesIn.sum()))
-                .add("total_net_repl_output_bytes", ofLinks(link -> link.bytesOut.sum()))
+                .add("total_net_repl_input_bytes", ofCluster.sumOfLinks(link -> link.bytesIn.sum()))
+                .add("total_net_repl_output_bytes", ofCluster.sumOfLinks(link -> link.bytesOut.sum()))
                 .add("instantaneous_input_kbps", String.format(Locale.ROOT, "%.2f", rates.receivedKibPerSecond()))
                 .add("instantaneous_output_kbps", String.format(Locale.ROOT, "%.2f", rates.sentKibPerSecond()))
                 .add("rejected_connections", metrics.connectionsRejected.sum())
@@ -352,145 +326,7 @@ final class InfoCommand {
                 .add("slowlog_entries", services.slowLog().size());
     }
 
-    /**
-     * No node is another's master or replica; tools that look for a role find the one that takes writes. Followers are
-     * not listed as replicas, because clients would read from them.
-     */
-    private void replication(Lines lines, Call call) {
-        lines.add("role", "master")
-                .add("connected_slaves", 0)
-                .add("master_failover_state", "no-failover")
-                .add("master_replid", services.runId())
-                .add("master_repl_offset", services.data().statistics().bytesWritten());
-        // A transaction or a script holds up others while it waits.
-        List<FollowerFigures> followers =
-                services.readers().followers(!call.job().isInTransaction() && !call.inScript());
-        lines.add("followers", followers.size())
-                .add("followers_behind_millis",
-                        followers.stream().mapToLong(FollowerFigures::behindMillis).max().orElse(0))
-                .add("followers_left_out", followers.stream().mapToLong(FollowerFigures::leftOut).max().orElse(0));
-        for (int i = 0; i < followers.size(); i++) {
-            FollowerFigures of = followers.get(i);
-            lines.add("follower" + i, "addr=" + of.address() + ",state=" + of.state() + ",offset=" + of.offset()
-                    + ",behind=" + of.behindMillis() + ",left_out=" + of.leftOut());
-        }
-        List<FeedFigures> feeds = services.readers().feeds();
-        lines.add("feeds", feeds.size())
-                .add("feeds_behind_millis", feeds.stream().mapToLong(FeedFigures::behindMillis).max().orElse(0));
-    }
-
-    private void cluster(Lines lines, Call call) {
-        lines.add("cluster_enabled", services.maps().knowsClusters(call.job().session()) ? 1 : 0);
-        ClusterView view = services.data().cluster();
-        if (view == null) {
-            return;
-        }
-        ClusterNode node = view.node();
-        Topology topology = node.ring().topology();
-        boolean isMember = node.isMember();
-        Availability availability = view.availability();
-        RepairCounters repairs = node.antiEntropy().counters();
-        Map<Long, PeerMetrics.Link> links = view.traffic().links();
-        lines.add("cluster_member", isMember ? 1 : 0)
-                .add("cluster_name", isMember ? topology.clusterName() : "")
-                .add("cluster_epoch", isMember ? topology.epoch() : 0)
-                .add("cluster_frozen", node.isFrozen() ? 1 : 0)
-                .add("cluster_members", isMember ? topology.members().size() : 0)
-                .add("cluster_members_down", node.liveness().downCount())
-                .add("cluster_linearizable", node.leadership().isActive() ? 1 : 0)
-                .add("cluster_partitions_leaderless", node.leadership().leaderlessCount())
-                .add("cluster_partitions", topology.partitions())
-                .add("cluster_partitions_unreadable", availability.unreadable())
-                .add("cluster_partitions_unwritable", availability.unwritable())
-                .add("clock_ahead_millis", node.clockAheadMillis())
-                .add("cluster_members_suspected", node.liveness().suspectedCount())
-                .add("cluster_share_imbalance_percent",
-                        isMember ? String.format(Locale.ROOT, "%.1f", Shares.of(node.ring()).imbalancePercent()) : "0.0")
-                .add("cluster_partitions_moving", isMember ? topology.movingPartitions() : 0)
-                .add("cluster_partitions_catching_up", node.partitionsCatchingUp())
-                .add("cluster_slots_out_of_sync", node.slotsOutOfSync())
-                .add("cluster_protocol_version", ProtocolVersion.NEWEST)
-                .add("hints_waiting", node.hints().count())
-                .add("hints_bytes", node.hints().bytes())
-                .add("hints_added", node.hints().addedCount())
-                .add("hints_delivered", node.hintDelivery().deliveredCount())
-                .add("hints_refused", node.hints().refusedCount())
-                .add("hints_dropped", node.hints().droppedCount())
-                .add("repair_ranges_compared", repairs.rangesCompared.sum())
-                .add("repair_ranges_failed", repairs.rangesFailed.sum())
-                .add("repair_leaves_differing", repairs.leavesDiffering.sum())
-                .add("repair_leaves_dirty", node.antiEntropy().dirtyLeaves())
-                .add("repair_keys_hashed", node.antiEntropy().keysHashed())
-                .add("repair_records_sent", repairs.recordsSent.sum())
-                .add("repair_records_received", repairs.recordsReceived.sum())
-                .add("repair_bytes", repairs.bytes.sum())
-                .add("repair_requests_served", repairs.served.sum())
-                .add("transfers_held_up_by_clock", node.transfers().progress().heldUp())
-                .add("repair_cycles", repairs.cycles.sum())
-                .add("repair_last_cycle_age", repairAge(repairs))
-                .add("repair_last_cycle_time", repairs.lastCycleMillis() / 1000)
-                .add("deletions_closed_time", HybridLogicalClock.millis(node.settlement().said().closed()) / 1000)
-                .add("deletions_settled_time", HybridLogicalClock.millis(node.settlement().settledEverywhere()) / 1000)
-                .add("pending_reads", ofLoops(node, loop -> loop.quorums().pendingReads()))
-                .add("pending_writes",
-                        ofLoops(node, loop -> loop.quorums().pendingWrites() + loop.leaders().pendingEntries()))
-                .add("pending_write_bytes",
-                        ofLoops(node, loop -> loop.quorums().pendingWriteBytes() + loop.leaders().pendingBytes()))
-                .add("locked_slots", node.lockedSlots())
-                .add("reads_confirmed", ofLoops(node, loop -> loop.quorums().readsConfirmed()))
-                .add("reads_doubted", ofLoops(node, loop -> loop.quorums().readsDoubted()))
-                .add("reads_hedged", ofLoops(node, loop -> loop.quorums().readsHedged()))
-                .add("reads_repaired", ofLoops(node, loop -> loop.quorums().readsRepaired()))
-                .add("writes_revised", ofLoops(node, loop -> loop.quorums().writesRevised()))
-                .add("reads_failed", services.metrics().errors.failedReads())
-                .add("writes_failed", services.metrics().errors.failedWrites())
-                .add("writes_relayed", ofLoops(node, loop -> loop.quorums().writesRelayed()))
-                .add("relays_failed", ofLoops(node, loop -> loop.quorums().relaysFailed()))
-                .add("siblings_refused", node.local().siblingsRefused())
-                .add("contexts_pruned", node.local().contextsPruned())
-                .add("peer_messages_in", ofLinks(link -> link.messagesIn.sum()))
-                .add("peer_messages_out", ofLinks(link -> link.messagesOut.sum()))
-                .add("peer_bytes_in", ofLinks(link -> link.bytesIn.sum()))
-                .add("peer_bytes_out", ofLinks(link -> link.bytesOut.sum()))
-                .add("peer_socket_writes", ofLinks(link -> link.writes.sum()))
-                .add("peer_bytes_out_other_datacenters", isMember ? bytesToOtherDatacenters(node, links) : 0);
-        if (isMember) {
-            int peer = 0;
-            for (Member member : topology.members()) {
-                if (member.id() != node.selfId()) {
-                    lines.add("peer" + peer++, "id=" + member.name() + ",read_usec=" + node.readMicros(member.id()) + ",write_usec="
-                            + node.writeMicros(member.id()) + ",datacenter=" + member.datacenter() + ",bytes_out=" + bytesTo(member, links));
-                }
-            }
-        }
-    }
-
-    private static long ofLoops(ClusterNode node, ToLongFunction<DataLoop> figure) {
-        return node.dataLoops().stream().mapToLong(figure).sum();
-    }
-
-    private static long bytesTo(Member member, Map<Long, PeerMetrics.Link> links) {
-        PeerMetrics.Link link = links.get(member.id());
-        return link == null ? 0 : link.bytesOut.sum();
-    }
-
-    private static long bytesToOtherDatacenters(ClusterNode node, Map<Long, PeerMetrics.Link> links) {
-        Ring ring = node.ring();
-        int own = ring.datacenterOf(node.selfId());
-        return ring.topology().members().stream()
-                .filter(member -> ring.datacenterOf(member.id()) != own)
-                .mapToLong(member -> bytesTo(member, links))
-                .sum();
-    }
-
-    /** Seconds since all that is here was last compared with every other replica, or since the start. */
-    private long repairAge(RepairCounters repairs) {
-        return repairs.lastCycleMillis() == 0
-                ? services.metrics().uptimeSeconds()
-                : Math.max(0, System.currentTimeMillis() - repairs.lastCycleMillis()) / 1000;
-    }
-
-    private void cpu(Lines lines, Call call) {
+    private void cpu(InfoLines lines, Call call) {
         NodeUse.CpuTime time = NodeUse.CpuTime.now();
         lines.add("used_cpu_sys", String.format(Locale.ROOT, "%.6f", time.systemNanos() / 1e9))
                 .add("used_cpu_user", String.format(Locale.ROOT, "%.6f", time.userNanos() / 1e9))
@@ -506,7 +342,7 @@ final class InfoCommand {
     }
 
     /** It has no names and no counts of documents, because its caller may lack the right to read an index. */
-    private void search(Lines lines, Call call) {
+    private void search(InfoLines lines, Call call) {
         Indexing.Figures figures = services.indexing().figures();
         List<Indexing.Index> indexes = figures.indexes();
         lines.add("search_number_of_indexes", indexes.size());
@@ -524,7 +360,7 @@ final class InfoCommand {
                 .add("search_cursors", figures.cursors());
     }
 
-    private void commandStats(Lines lines, Call call) {
+    private void commandStats(InfoLines lines, Call call) {
         Metrics metrics = services.metrics();
         for (Command command : services.table().indexed()) {
             int index = command.index();
@@ -541,11 +377,11 @@ final class InfoCommand {
         }
     }
 
-    private void errorStats(Lines lines, Call call) {
+    private void errorStats(InfoLines lines, Call call) {
         services.metrics().errors.occurred().forEach((code, sum) -> lines.add("errorstat_" + code, "count=" + sum));
     }
 
-    private void latencyStats(Lines lines, Call call) {
+    private void latencyStats(InfoLines lines, Call call) {
         List<String> percents = services.configuration().words(Settings.LATENCY_TRACKING_INFO_PERCENTILES);
         if (!services.configuration().isYes(Settings.LATENCY_TRACKING) || percents.getFirst().isEmpty()) {
             return;
@@ -563,7 +399,7 @@ final class InfoCommand {
         }
     }
 
-    private void keyspace(Lines lines, Call call) {
+    private void keyspace(InfoLines lines, Call call) {
         TokenRanges answered = call.execution().client().answeredTokens();
         if (answered != null) {
             answeredKeyspace(lines, call, answered);
@@ -582,7 +418,7 @@ final class InfoCommand {
      * For a client that knows clusters, which have one database: of others only the one that it has selected all the
      * same.
      */
-    private void answeredKeyspace(Lines lines, Call call, TokenRanges answered) {
+    private void answeredKeyspace(InfoLines lines, Call call, TokenRanges answered) {
         for (int database : call.database() == 0 ? new int[] {0} : new int[] {0, call.database()}) {
             AnsweredKeyCount.Count count = answeredKeys.of(call, database, answered);
             if (count != null && count.keys() > 0) {
