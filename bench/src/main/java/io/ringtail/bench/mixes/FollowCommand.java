@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -161,6 +162,8 @@ public final class FollowCommand extends Subcommand {
             var _ = server.request("FLUSHALL");
             var _ = FollowLag.flood(source, seconds);
             awayRates[round] = FollowLag.flood(source, seconds);
+            progress(String.format(
+                    Locale.ROOT, "stalled: %,.0f SETs/s, gone: %,.0f", stalledRates[round], awayRates[round]));
             var _ = server.request("FLUSHALL");
         }
         say(

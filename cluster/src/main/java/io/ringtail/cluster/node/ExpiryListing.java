@@ -109,6 +109,12 @@ final class ExpiryListing {
             return key.database() == Key.HIDDEN_DATABASE || prefixes.covers(key);
         }
 
+        /** The write is listed itself, and its reader finds what the key holds then. */
+        @Override
+        public boolean wantsOverwritten() {
+            return false;
+        }
+
         @Override
         public void expired(Key key, Expiry expiry) {
             list.expired(key, expiry.millis());

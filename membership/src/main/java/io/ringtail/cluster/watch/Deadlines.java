@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,10 @@ final class Deadlines {
 
     private final long bytesMax;
     private final Map<ByteBuffer, Deadline> byKey = new HashMap<>();
+
+    /** Only times and keys count here: the rest may have been {@linkplain #outdate outdated}. */
     private final TreeSet<Deadline> byTime = new TreeSet<>();
+
     private Deadline horizon = Deadline.NEVER;
     private long bytes;
     private long nearMillis = Long.MAX_VALUE;
@@ -87,6 +91,15 @@ final class Deadlines {
         }
     }
 
+    /** Like {@link #doubt}, after a write of some version, and in constant time. The deadline must not be parked. */
+    void outdate(Deadline known, long writtenHlc, long writer) {
+        boolean isLater = Long.compareUnsigned(writtenHlc, known.writtenHlc) > 0;
+        Deadline next =
+                isLater ? new Deadline(known.millis, known.key, writtenHlc, writer, List.of()) : known.inDoubt();
+        byKey.put(known.key, next);
+        bytes += next.heapBytes() - known.heapBytes();
+    }
+
     /** Of two deadlines of one key the earlier stays. */
     void add(Deadline deadline) {
         Deadline known = byKey.get(deadline.key);
@@ -100,7 +113,7 @@ final class Deadlines {
         byTime.add(deadline);
         bytes += deadline.heapBytes();
         while (!byTime.isEmpty() && bytes > bytesMaxUpTo(byTime.last())) {
-            horizon = byTime.last();
+            horizon = current(byTime.last());
             remove(horizon);
         }
     }
@@ -141,7 +154,11 @@ final class Deadlines {
     }
 
     Deadline first() {
-        return byTime.isEmpty() ? Deadline.NEVER : byTime.first();
+        return byTime.isEmpty() ? Deadline.NEVER : current(byTime.first());
+    }
+
+    private Deadline current(Deadline ordered) {
+        return Objects.requireNonNull(byKey.get(ordered.key));
     }
 
     /** The earliest deadline that was dropped. */

@@ -69,6 +69,11 @@ public final class KeyWatch {
             return false;
         }
 
+        /** Whether an expiry is to be reported even if its key is written again before the sweep. */
+        default boolean wantsOverwritten() {
+            return true;
+        }
+
         /** Whether a key that is due has to wait for {@link #afterWriters}. */
         default boolean awaitsWriters(Key key) {
             return false;
@@ -92,7 +97,7 @@ public final class KeyWatch {
     private volatile boolean isStopped;
     private volatile boolean isPaused;
 
-    private final RecentKeys<Expiry> reported;
+    private final ReportedExpiries reported;
 
     /** See {@link ExpiryCheck}. The field that was written last usually expires last. */
     private final RecentKeys<ByteBuffer> witnesses;
@@ -123,7 +128,7 @@ public final class KeyWatch {
         this.listener = listener;
         this.deadlines = new Deadlines(bytesMax);
         this.walk = new DeadlineWalk(store, loop, listener, this::forecast, this::add);
-        this.reported = new RecentKeys<>(bytesMax / 4);
+        this.reported = new ReportedExpiries(bytesMax / 4);
         this.witnesses = new RecentKeys<>(bytesMax / 16);
         this.ofStore = new KeyListener() {
             @Override
@@ -216,10 +221,13 @@ public final class KeyWatch {
         // What repair brings may have expired long ago. A causal record also repeats what had expired before its write.
         long newsMillis = Math.max(nowMillis - LATE_MILLIS, Math.min(absentMillis, nowMillis - SKEW_MILLIS));
         long afterMillis = written.isCausal() ? Math.max(newsMillis, writtenMillis - SKEW_MILLIS) : newsMillis;
-        // Most writes to a cache end here, without having made any garbage.
-        if (known == null
-                && !key.hasSubkey()
-                && ExpiryForecast.nextMillis(written, afterMillis) > deadlines.horizon().millis()) {
+        // Most writes to caches and sessions end in the next two cases, which leave the order of the deadlines alone.
+        long nextMillis = key.hasSubkey() ? Long.MIN_VALUE : ExpiryForecast.nextMillis(written, afterMillis);
+        if (known == null && nextMillis > deadlines.horizon().millis()) {
+            return List.of();
+        }
+        if (known != null && mayStay(known, nextMillis, nowMillis)) {
+            deadlines.outdate(known, written.maxHlc(), written.maxActor());
             return List.of();
         }
         Deadline next = forecast(key, written, afterMillis);
@@ -235,8 +243,10 @@ public final class KeyWatch {
             deadlines.add(next.inDoubt());
             return List.of();
         }
-        // A writer that keeps the deadline, or sets an expiry alone, has seen the key alive.
+        // A writer that keeps the deadline, or sets an expiry alone, has seen the key alive. A deadline in doubt may be
+        // earlier than the expiry.
         boolean wasDue = known.millis() <= writtenMillis
+                && !known.expected().isEmpty()
                 && known.millis() != next.millis()
                 && (written.isCausal() || written.hasValue());
         if (wasDue || written.hasEnds() || !written.isCausal()) {
@@ -251,6 +261,15 @@ public final class KeyWatch {
         return wasDue && !key.hasSubkey()
                 ? known.expected().stream().filter(each -> each.millis() <= writtenMillis).toList()
                 : List.of();
+    }
+
+    /** A deadline that a write puts off may stay where it is. The sweep then finds the new one in the store. */
+    private boolean mayStay(Deadline known, long nextMillis, long nowMillis) {
+        return !listener.wantsOverwritten()
+                && nowMillis < known.millis()
+                && known.millis() <= nextMillis
+                && nextMillis < deadlines.horizon().millis()
+                && awaitingClocks.isEmpty();
     }
 
     /** The time by which a write has judged expiry, or a later one. A suspended command's versions may be much later. */
@@ -277,11 +296,11 @@ public final class KeyWatch {
     /** Many fields may expire at one moment, and a late write may bring a deadline again. Each is reported once. */
     private void report(Key key, Expiry expiry) {
         synchronized (this) {
-            if (isReported(key, expiry.millis())) {
+            if (reported.has(key, expiry.millis())) {
                 return;
             }
             if (expiry.kind() != Expiry.Kind.OTHER) {
-                reported.put(nameAt(key, expiry.millis()), new Expiry(expiry.kind(), expiry.millis()), 0);
+                reported.add(key, expiry.millis());
             }
             if (expiry.kind() == Expiry.Kind.LAST_FIELDS) {
                 // The header of a large hash is still there, and may have an expiry.
@@ -314,12 +333,12 @@ public final class KeyWatch {
     private void report(Key key, Key owner, Expiry.@Nullable Kind kind, long millis, List<String> fields) {
         boolean isFirst;
         synchronized (this) {
-            isFirst = !isReported(owner, millis);
+            isFirst = !reported.has(owner, millis);
             if (key.hasSubkey() && !fields.isEmpty()) {
-                if (isReported(key, millis)) {
+                if (reported.has(key, millis)) {
                     return;
                 }
-                reported.put(nameAt(key, millis), new Expiry(Expiry.Kind.FIELDS, millis), key.size());
+                reported.add(key, millis);
             }
         }
         if (isFirst && kind != null) {
@@ -327,14 +346,6 @@ public final class KeyWatch {
         } else if (key.hasSubkey() && !fields.isEmpty()) {
             tellExpired(owner, new Expiry(Expiry.Kind.OTHER, millis, fields));
         }
-    }
-
-    private boolean isReported(Key key, long millis) {
-        return reported.get(nameAt(key, millis)) != null;
-    }
-
-    private static ByteBuffer nameAt(Key key, long millis) {
-        return ByteBuffer.allocate(key.size() + Long.BYTES).put(key.bytes(), 0, key.size()).putLong(millis).flip();
     }
 
     private synchronized void tick() {
@@ -452,7 +463,7 @@ public final class KeyWatch {
         try {
             Deadline next = forecast(key, check.read(key, record), due.millis());
             List<String> fields = listener.wantsFields() ? check.fields(key, record, due.millis()) : List.of();
-            Expiry.Kind kind = isReported(owner, due.millis()) ? null : check.find(key, record, due, clock.millis());
+            Expiry.Kind kind = reported.has(owner, due.millis()) ? null : check.find(key, record, due, clock.millis());
             // So the listener hears of the expiry wholly before or after a command that writes the key. If the record
             // was that of such a command, the command finds the deadline still there, and reports the expiry itself.
             store.writeLock().lock(Stripes.of(key));

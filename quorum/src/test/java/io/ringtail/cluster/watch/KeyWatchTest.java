@@ -21,16 +21,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyWatchTest implements KeyWatch.Listener {
     private static final long START_MILLIS = 1_700_000_000_000L;
+    private static final long SWEEP_MILLIS = 30;
 
     private final ManualLoop loop = new ManualLoop();
     private final HybridLogicalClock clock = new HybridLogicalClock(0);
     private final List<String> expired = new ArrayList<>();
     private final Map<Integer, Long> ends = new HashMap<>();
     private final List<String> expected = new ArrayList<>();
+    private final List<String> optional = new ArrayList<>();
+    private boolean wantsOverwritten;
 
     private long nowMillis() {
         return START_MILLIS + loop.nanoTime() / 1_000_000;
@@ -38,8 +41,9 @@ class KeyWatchTest implements KeyWatch.Listener {
 
     /** The smaller bound holds twenty deadlines, so the watch has to walk again and again. */
     @ParameterizedTest
-    @ValueSource(ints = {5700, 1 << 20})
-    void everyKeyThatExpiresIsReportedOnceAndNoOther(int bytesMax) throws IOException {
+    @CsvSource({"5700, true", "1048576, true", "5700, false", "1048576, false"})
+    void everyKeyThatExpiresIsReportedOnceAndNoOther(int bytesMax, boolean wantsOverwritten) throws IOException {
+        this.wantsOverwritten = wantsOverwritten;
         long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         StoreOptions options = StoreOptions.of(Path.of("/store"))
@@ -57,13 +61,14 @@ class KeyWatchTest implements KeyWatch.Listener {
             loop.pass(10_000);
         }
         ends.forEach((key, end) -> expected.add(key + " at " + end));
+        expired.removeAll(optional);
         assertThat(expired).as("-Dringtail.seed=" + seed).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     private void write(Store store, int key, Random random) {
         Long before = ends.remove(key);
         if (before != null && before <= nowMillis()) {
-            expected.add(key + " at " + before);
+            (wantsOverwritten || before < nowMillis() - SWEEP_MILLIS ? expected : optional).add(key + " at " + before);
         }
         long end = random.nextInt(4) == 0 ? 0 : nowMillis() + 1 + random.nextInt(4000);
         if (end != 0) {
@@ -72,7 +77,11 @@ class KeyWatchTest implements KeyWatch.Listener {
         byte[] name = Integer.toString(key).getBytes(StandardCharsets.US_ASCII);
         store.writeLock().lock();
         try (StoreSession data = store.session()) {
+            long overtakenHlc = clock.tick(nowMillis());
             data.merge(new Key().set(0, name), new Record().setValue(clock.tick(nowMillis()), 1, end, name, 0, 1));
+            if (random.nextInt(4) == 0) {
+                data.merge(new Key().set(0, name), new Record().setValue(overtakenHlc, 1, 0, name, 0, 1));
+            }
         } finally {
             store.writeLock().unlock();
         }
@@ -82,8 +91,13 @@ class KeyWatchTest implements KeyWatch.Listener {
     public void expired(Key key, Expiry expiry) {
         long endMillis = expiry.millis();
         assertThat(expiry.kind()).isEqualTo(Expiry.Kind.KEY);
-        assertThat(nowMillis()).isBetween(endMillis, endMillis + 30);
+        assertThat(nowMillis()).isBetween(endMillis, endMillis + SWEEP_MILLIS);
         expired.add(new String(key.userKey(), StandardCharsets.US_ASCII) + " at " + endMillis);
+    }
+
+    @Override
+    public boolean wantsOverwritten() {
+        return wantsOverwritten;
     }
 
     @Override

@@ -35,4 +35,19 @@ class ProtectedClusterTest {
             }
         }
     }
+
+    @Test
+    void anAddedNodeDoesNotBringBackALimitThatACommandHasRemoved(@TempDir Path directory) throws Exception {
+        try (SteppedCluster cluster = new SteppedCluster(directory, FreePorts.inARow(2))) {
+            cluster.up(1, "--user", "app on >pw +get maxclients=5 maxrate=500");
+            try (Jedis first = cluster.client(1)) {
+                assertThat(first.aclSetUser("app", "maxrate=0")).isEqualTo("OK");
+                List<String> users = first.aclList();
+                assertThat(cluster.run(LocalCluster::add)).contains("node 2 has joined");
+                try (Jedis second = cluster.client(2)) {
+                    assertThat(second.aclList()).isEqualTo(users);
+                }
+            }
+        }
+    }
 }
