@@ -154,6 +154,11 @@ public final class FollowCommand extends Subcommand {
             try (Socket stalled = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
                 String handshake = "REPLCONF listening-port " + (round + 1) + "\r\nPSYNC ? -1\r\n";
                 stalled.getOutputStream().write(handshake.getBytes(StandardCharsets.US_ASCII));
+                // A snapshot that is begun during the flood would have many keys, and its work would be measured.
+                FollowLag.await(
+                        "the empty snapshot",
+                        () -> Info.of(server).fields().values().stream()
+                                .anyMatch(value -> value.contains("state=online")));
                 var _ = FollowLag.flood(source, seconds);
                 stalledRates[round] = FollowLag.flood(source, seconds);
                 listBytes = Math.max(listBytes, Info.of(server).number("change_list_bytes"));
