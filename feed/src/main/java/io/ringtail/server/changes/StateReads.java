@@ -28,7 +28,7 @@ public final class StateReads {
     private static final int PAUSE_MILLIS_MAX = 500;
     private static final int SCANNED_KEYS = 2048;
 
-    /** The clocks of nodes differ by less. */
+    /** The clocks of nodes differ by less, unless half of them are wrong. */
     private static final long SKEW_MILLIS_MAX = 2_500;
 
     /** The number of keys that are read at once follows their size, so that their replies have about so many bytes. */
@@ -68,15 +68,18 @@ public final class StateReads {
     public CompletableFuture<List<KeyState>> readSome(Queue<ChangedName> queue) {
         int database = queue.element().key().database();
         List<ChangedName> names = new ArrayList<>();
+        long nowMillis = node.agreedClock().millis();
         long dueMillis = 0;
         while (names.size() < chunkKeys
                 && !queue.isEmpty()
                 && queue.element().key().database() == database) {
-            dueMillis = Math.max(dueMillis, queue.element().expiredMillis());
+            long expiredMillis = queue.element().expiredMillis();
+            // A clock that is even further ahead would slow the reader for as long as it stays so.
+            dueMillis = expiredMillis - nowMillis < SKEW_MILLIS_MAX ? Math.max(dueMillis, expiredMillis) : dueMillis;
             names.add(queue.remove());
         }
         // Another member's clock may be ahead, and this node would still find the key alive.
-        long waitMillis = Math.min(dueMillis + 1 - node.agreedClock().millis(), SKEW_MILLIS_MAX);
+        long waitMillis = dueMillis + 1 - nowMillis;
         CompletableFuture<List<KeyState>> read = new CompletableFuture<>();
         Runnable first = () -> read(names, new ArrayList<>(), read, FIRST_PAUSE_MILLIS);
         if (waitMillis > 0) {
@@ -92,6 +95,7 @@ public final class StateReads {
         List<Request> requests = names.stream()
                 .map(name -> StateCommand.request(name.key(), form))
                 .toList();
+        long askedMillis = node.agreedClock().millis();
         run(names.getFirst().key().database(), requests, read, replies -> {
             List<ChangedName> unread = new ArrayList<>();
             String failure = null;
@@ -103,7 +107,10 @@ public final class StateReads {
                     continue;
                 }
                 KeyState state = StateCommand.decode(name, replies.get(i));
-                if (isAboutToExpire(state)) {
+                if (state.expireAtMillis() != 0 && askedMillis - state.expireAtMillis() > SKEW_MILLIS_MAX) {
+                    // The clock of the key's leader is far behind, and all other keys would have to wait for it.
+                    states.add(new KeyState(name.key(), null, 0, 0, List.of(), state.expireAtMillis()));
+                } else if (isAboutToExpire(state)) {
                     unread.add(name);
                 } else {
                     states.add(state);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ class PsyncTest {
         final Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port(0));
         final InputStream in = new BufferedInputStream(socket.getInputStream());
         final StringBuilder stream = new StringBuilder();
+        final long madeNanos = System.nanoTime();
         String id = "";
 
         Replica(int listeningPort) throws IOException {
@@ -51,9 +53,17 @@ class PsyncTest {
             return line();
         }
 
+        /** The socket's timeout would never end a test that fails, because a follower is sent a PING each second. */
+        int read() throws IOException {
+            if (System.nanoTime() - madeNanos > Patience.LIMIT.toNanos()) {
+                throw new SocketTimeoutException("waited in vain");
+            }
+            return in.read();
+        }
+
         private String line() throws IOException {
             StringBuilder line = new StringBuilder();
-            for (int next = in.read(); next != '\r'; next = in.read()) {
+            for (int next = read(); next != '\r'; next = read()) {
                 assertThat(next).as("the next byte behind '%s'", line).isNotNegative();
                 line.append(next == '\n' ? "" : Character.toString(next));
             }
@@ -71,7 +81,7 @@ class PsyncTest {
 
         void readThrough(String text) throws IOException {
             while (stream.indexOf(text, Math.max(0, stream.length() - text.length())) < 0) {
-                int next = in.read();
+                int next = read();
                 assertThat(next).as("the next byte").isNotNegative();
                 stream.append((char) next);
             }
@@ -157,7 +167,9 @@ class PsyncTest {
 
         cluster.store(0).changeList().breakPositions("a test");
 
-        var _ = replica.in.readAllBytes();
+        while (replica.read() >= 0) {
+            // The link ends.
+        }
         assertThat(new Replica(2).ask("PSYNC " + replica.id + " 1")).startsWith("+FULLRESYNC");
     }
 
