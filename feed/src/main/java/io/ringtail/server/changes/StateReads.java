@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ public final class StateReads {
     /** The clocks of nodes differ by less, unless half of them are wrong. */
     private static final long SKEW_MILLIS_MAX = 2_500;
 
+    /** Within this time a node that has started learns the median of the clocks. */
+    private static final long CLOCK_LEARNING_MILLIS = 5_000;
+
     /** The number of keys that are read at once follows their size, so that their replies have about so many bytes. */
     private static final long CHUNK_BYTES = 512 << 10;
 
@@ -44,6 +48,7 @@ public final class StateReads {
     private final Loop loop;
     private final OwnCommands own;
     private final StateCommand.Form form;
+    private final long madeNanos;
     private int chunkKeys = CHUNK_KEYS_MIN;
     private volatile @Nullable String obstacle;
     private volatile boolean isClosed;
@@ -53,6 +58,7 @@ public final class StateReads {
         this.own = own;
         this.form = form;
         loop = node.dataLoops().getFirst().loop();
+        madeNanos = loop.nanoTime();
     }
 
     /** Why a read is being repeated; null if none is. */
@@ -69,17 +75,13 @@ public final class StateReads {
         int database = queue.element().key().database();
         List<ChangedName> names = new ArrayList<>();
         long nowMillis = node.agreedClock().millis();
-        long dueMillis = 0;
+        long waitMillis = 0;
         while (names.size() < chunkKeys
                 && !queue.isEmpty()
                 && queue.element().key().database() == database) {
-            long expiredMillis = queue.element().expiredMillis();
-            // A clock that is even further ahead would slow the reader for as long as it stays so.
-            dueMillis = expiredMillis - nowMillis < SKEW_MILLIS_MAX ? Math.max(dueMillis, expiredMillis) : dueMillis;
+            waitMillis = Math.max(waitMillis, waitMillis(queue.element().expiredMillis() + 1 - nowMillis));
             names.add(queue.remove());
         }
-        // Another member's clock may be ahead, and this node would still find the key alive.
-        long waitMillis = dueMillis + 1 - nowMillis;
         CompletableFuture<List<KeyState>> read = new CompletableFuture<>();
         Runnable first = () -> read(names, new ArrayList<>(), read, FIRST_PAUSE_MILLIS);
         if (waitMillis > 0) {
@@ -88,6 +90,16 @@ public final class StateReads {
             first.run();
         }
         return read;
+    }
+
+    /**
+     * Another member's clock may be ahead, and this node would still find the key alive. If it is far ahead, one of the
+     * two clocks is wrong. That may be this node's, shortly after its start. Otherwise waiting would not help.
+     */
+    private long waitMillis(long aheadMillis) {
+        return aheadMillis <= SKEW_MILLIS_MAX
+                ? aheadMillis
+                : CLOCK_LEARNING_MILLIS - TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - madeNanos);
     }
 
     private void read(
