@@ -6,7 +6,7 @@
 
   <groupId>io.ringtail</groupId>
   <artifactId>ringtail</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Ringtail</name>
   <description>A key-value store that any Redis client can use and no single machine can take down.</description>

@@ -7,7 +7,7 @@
 name: ringtail
 
 x-node: &node
-  image: ${RINGTAIL_IMAGE:-ringtail:0.4.0-SNAPSHOT}
+  image: ${RINGTAIL_IMAGE:-ringtail:0.5.0-SNAPSHOT}
   # The image is the one that you have loaded or pulled.
   pull_policy: never
   restart: unless-stopped

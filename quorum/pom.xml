@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.ringtail</groupId>
     <artifactId>ringtail</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>ringtail-quorum</artifactId>
   <name>Ringtail quorum</name>

@@ -16,7 +16,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <ringtail.version>0.4.0-SNAPSHOT</ringtail.version>
+    <ringtail.version>0.5.0-SNAPSHOT</ringtail.version>
   </properties>
 
   <dependencies>
