@@ -191,5 +191,11 @@ public enum Flaw {
     /** A start does not list the changes of the commit log that the change list lacks. */
     START_WITHOUT_LISTING,
     /** A feed appends entries without checking that its position is still the stored one. */
-    FORMER_POSITION_UNCHECKED
+    FORMER_POSITION_UNCHECKED,
+
+    /** A restore judges each record by its own time, and so may cut inside a transaction. */
+    RESTORE_CUTS_BY_RECORD,
+
+    /** Replicas take keys from a node that runs on an old copy, although their deletion has been settled since. */
+    OLD_COPY_BELIEVED
 }

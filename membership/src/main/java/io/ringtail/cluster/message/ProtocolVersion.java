@@ -12,7 +12,7 @@ public final class ProtocolVersion {
     public static final int OLDEST = 7;
 
     /** The newest that there is. */
-    public static final int LATEST = 13;
+    public static final int LATEST = 14;
 
     /** From which on nodes tell where they serve clients that know clusters. */
     public static final int CLUSTER_CLIENT_PORTS = 11;
