@@ -293,6 +293,11 @@ public final class Store implements Closeable {
         return parts.directory.mayHaveForgotten();
     }
 
+    /** Whether {@link #mayHaveForgotten} because the directory is a copy, which may be of any age. */
+    public boolean mayBeOldCopy() {
+        return parts.directory.mayBeOldCopy();
+    }
+
     /** Notes that nothing is missing any more, or that nobody has what is missing. Blocks on the disk. */
     public void noteCaughtUp() throws IOException {
         parts.directory.noteCaughtUp(maxHlc());

@@ -45,6 +45,9 @@ final class StoreDirectory implements Closeable {
     private static final long ATTRIBUTE_MOUNT = 7;
     private static final long ATTRIBUTE_ALL_SYNCED = 8;
     private static final long ATTRIBUTE_AMNESIA = 9;
+
+    /** The value of that attribute for a copy. It is 1 after a power cut. */
+    private static final long AMNESIA_OF_COPY = 2;
     /** Incarnations are from 1 to this: what a version has room for. */
     private static final int MAX_INCARNATION = 0xFFFF;
     /** The first name that the store's owner may give. */
@@ -59,6 +62,7 @@ final class StoreDirectory implements Closeable {
     private final long mount;
     private final long nodeId;
     private final long incarnation;
+    private final boolean beganAsCopy;
     /** Whether this run has acknowledged no write before its sync. Written under the manifest lock, as is the next. */
     private volatile boolean isAllSynced;
 
@@ -80,6 +84,7 @@ final class StoreDirectory implements Closeable {
         this.nodeId = attribute(ATTRIBUTE_NODE_ID, 0);
         this.incarnation = nextIncarnation(randoms);
         this.isAllSynced = isAllSynced;
+        this.beganAsCopy = isCopy() || attribute(ATTRIBUTE_AMNESIA, 0) == AMNESIA_OF_COPY;
         this.mayHaveForgotten = attribute(ATTRIBUTE_AMNESIA, 0) != 0 || isCopy() || hasLostPower();
         if (isCopy()) {
             syncCopy();
@@ -168,7 +173,11 @@ final class StoreDirectory implements Closeable {
                 .withAttribute(ATTRIBUTE_PLACE, place)
                 .withAttribute(ATTRIBUTE_MOUNT, mount)
                 .withAttribute(ATTRIBUTE_ALL_SYNCED, isAllSynced ? 1 : 0)
-                .withAttribute(ATTRIBUTE_AMNESIA, mayHaveForgotten ? 1 : 0);
+                .withAttribute(ATTRIBUTE_AMNESIA, mayBeOldCopy() ? AMNESIA_OF_COPY : mayHaveForgotten ? 1 : 0);
+    }
+
+    boolean mayBeOldCopy() {
+        return beganAsCopy && mayHaveForgotten;
     }
 
     boolean mayHaveForgotten() {

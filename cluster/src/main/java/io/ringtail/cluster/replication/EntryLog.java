@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -301,6 +302,21 @@ public final class EntryLog {
             known.isRetired = true;
             Objects.requireNonNull(fetch).accept(known);
         }
+    }
+
+    /**
+     * Forgets the proposals of an old copy that the cluster has finished long ago.
+     *
+     * @param hlc through which all members have closed since; no member closes while it holds such a proposal
+     * @param isElsewhere whether another replica has the outcome, by partition
+     */
+    public void forgetFinished(long hlc, IntPredicate isElsewhere) {
+        node.locked(() -> List.copyOf(all()).stream()
+                .filter(each -> LogEntry.longAt(each.body, LogEntry.OLDEST_OFFSET) <= hlc)
+                .filter(each -> LogEntry.allOf(each.body).stream()
+                        .flatMap(entry -> entry.shards(node.shards()).stream())
+                        .anyMatch(shard -> isElsewhere.test(shard.partition())))
+                .forEach(this::drop));
     }
 
     /** Takes the lock, unless the caller has the proposal's stripes. */
