@@ -269,6 +269,11 @@ public final class Store implements Closeable {
         return parts.runMaintenance();
     }
 
+    /** Says whether {@link #runMaintenance} leaves compaction out, as if its thread were far behind. */
+    public void holdCompactions(boolean isSo) {
+        parts.holdsCompactions = isSo;
+    }
+
     // ---- the whole
 
     public StoreBackups backups() {

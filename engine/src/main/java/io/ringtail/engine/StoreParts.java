@@ -49,6 +49,9 @@ final class StoreParts {
     final Compactor compactor;
     final StoreRecovery recovery;
 
+    /** Of a store without threads; confined to the caller of {@link #runMaintenance}. */
+    boolean holdsCompactions;
+
     private final StoreContext context;
     private final Reclaimer reclaimer;
     private final BlockCache blockCache;
@@ -266,7 +269,7 @@ final class StoreParts {
         boolean did = log.commitLog().syncedPosition() != synced;
         did |= spills.runOnce();
         did |= flusher.runOnce();
-        did |= compactor.runOnce();
+        did |= !holdsCompactions && compactor.runOnce();
         did |= reclaimer.runOnce();
         return did;
     }

@@ -1,5 +1,6 @@
 package io.ringtail.simulation;
 
+import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.simulation.check.Gauge;
@@ -31,6 +32,11 @@ public interface SimulatedNode {
 
     /** The run is over: closes everything. */
     void close();
+
+    /** Closes the store in order, so that the next life on this disk is the same actor. */
+    void stop();
+
+    Store store();
 
     /** Whether it is a member of the cluster and serves. */
     boolean isReady();

@@ -115,15 +115,12 @@ final class RunningNode implements SimulatedNode {
 
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int TIMEOUT_MILLIS = 1_500;
-    private static final long MAX_DRIFT_MILLIS = 7_200_000;
     private static final HintOptions HINTS = HintOptions.of(64 << 20, 3_600_000, 64 << 20);
     private static final HintOptions NO_HINTS = HintOptions.of(0, 3_600_000, 64 << 20);
     private static final RepairOptions REPAIR = new RepairOptions(10, 64 << 20, 1_000, 1_000);
     private static final RepairOptions NO_REPAIR =
             // Where nothing but hints mends, no hint is refused because the books are closed.
             REPAIR.withPace(64 << 20, 0).withGrace(60_000);
-    /** Short: what is forgotten is forgotten when memtables are written out and tables are merged. */
-    private static final long MEMTABLE_AGE_MILLIS = 700;
 
     private static final long MAINTENANCE_MILLIS = 100;
     private static final int MAINTENANCE_STEPS_MAX = 20;
@@ -144,7 +141,8 @@ final class RunningNode implements SimulatedNode {
     private @Nullable Topology fingerprinted;
     private String fingerprint = "";
 
-    RunningNode(NodeFactory.Setup setup, Map<Integer, Integer> reachedVersions, Supplier<IndexHome> indexes)
+    RunningNode(
+            NodeFactory.Setup setup, Waits waits, Map<Integer, Integer> reachedVersions, Supplier<IndexHome> indexes)
             throws IOException {
         this.setup = setup;
         this.machine = setup.machine();
@@ -155,7 +153,7 @@ final class RunningNode implements SimulatedNode {
                 .withCompression(Compression.NONE)
                 .withSizes(MEMTABLE_BYTES, CACHE_BYTES[machine.random().nextInt(CACHE_BYTES.length)], MEMTABLE_BYTES, SEGMENT_BYTES)
                 .withTombstoneRule(TombstoneRule.KEEP)
-                .withMemtableAge(MEMTABLE_AGE_MILLIS)
+                .withMemtableAge(waits.memtableAgeMillis())
                 .withCores(setup.dataLoops())
                 .withSources(new StoreSources(
                         machine.clock()::millis, machine.world()::nowNanos, machine.random()::nextLong))
@@ -172,7 +170,7 @@ final class RunningNode implements SimulatedNode {
         hints = openHints(options);
         reader = store.session();
         controlTransport = machine.world().network().open(controlLoop, 0, store.nodeId(), new NodeDialect(this::node));
-        RepairOptions repair = setup.mending().repairs() ? REPAIR : NO_REPAIR;
+        RepairOptions repair = setup.mending().repairs() ? REPAIR.withGrace(waits.graceMillis()) : NO_REPAIR;
         QuorumOptions quorums = new QuorumOptions(TIMEOUT_MILLIS, TIMEOUT_MILLIS, NodeClients.PENDING_BYTES_MAX,
                 MemoryBudget.UNLIMITED, ENTRY_CHANGES_MAX, setup.flaws());
         node = new ClusterNode(
@@ -180,7 +178,7 @@ final class RunningNode implements SimulatedNode {
                         quorums,
                         GossipOptions.DEFAULT,
                         repair,
-                        MAX_DRIFT_MILLIS,
+                        waits.driftMaxMillis(),
                         NodeOptions.DEFAULT_STREAM_BYTES_PER_SECOND,
                         HELD_ELEMENTS_MAX,
                         setup.program().protocolVersion()),
@@ -393,15 +391,32 @@ final class RunningNode implements SimulatedNode {
 
     @Override
     public void crash() {
-        free(true);
+        free(End.KILLED);
     }
 
     @Override
     public void close() {
-        free(false);
+        free(End.RUN_OVER);
     }
 
-    private void free(boolean dead) {
+    @Override
+    public void stop() {
+        free(End.STOPPED);
+    }
+
+    @Override
+    public Store store() {
+        return store;
+    }
+
+    private enum End {
+        KILLED,
+        STOPPED,
+        RUN_OVER
+    }
+
+    private void free(End end) {
+        boolean dead = end == End.KILLED;
         try {
             if (!dead) {
                 node.stop();
@@ -413,7 +428,11 @@ final class RunningNode implements SimulatedNode {
             loops.forEach(NodeClients::close);
             reader.close();
             hints.store().abandon();
-            store.abandon();
+            if (end == End.STOPPED) {
+                store.close();
+            } else {
+                store.abandon();
+            }
         } catch (IOException e) {
             if (!dead) {
                 throw new UncheckedIOException(e);

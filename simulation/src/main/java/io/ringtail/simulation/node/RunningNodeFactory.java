@@ -19,10 +19,20 @@ public final class RunningNodeFactory implements NodeFactory {
     /** By the index of the machine, too. */
     private final Map<Integer, IndexHome> indexes = new HashMap<>();
 
+    private final Waits waits;
+
+    public RunningNodeFactory() {
+        this(Waits.YOUNG);
+    }
+
+    public RunningNodeFactory(Waits waits) {
+        this.waits = waits;
+    }
+
     @Override
     public SimulatedNode create(Setup setup) {
         try {
-            return new RunningNode(setup, reachedVersions,
+            return new RunningNode(setup, waits, reachedVersions,
                     () -> indexes.computeIfAbsent(setup.machine().index(), _ -> IndexHome.inMemory()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
