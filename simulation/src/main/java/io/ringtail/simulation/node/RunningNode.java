@@ -142,7 +142,7 @@ final class RunningNode implements SimulatedNode {
     private String fingerprint = "";
 
     RunningNode(
-            NodeFactory.Setup setup, Waits waits, Map<Integer, Integer> reachedVersions, Supplier<IndexHome> indexes)
+            NodeFactory.Setup setup, NodeWaits waits, Map<Integer, Integer> reachedVersions, Supplier<IndexHome> indexes)
             throws IOException {
         this.setup = setup;
         this.machine = setup.machine();

@@ -19,13 +19,13 @@ public final class RunningNodeFactory implements NodeFactory {
     /** By the index of the machine, too. */
     private final Map<Integer, IndexHome> indexes = new HashMap<>();
 
-    private final Waits waits;
+    private final NodeWaits waits;
 
     public RunningNodeFactory() {
-        this(Waits.YOUNG);
+        this(NodeWaits.YOUNG);
     }
 
-    public RunningNodeFactory(Waits waits) {
+    public RunningNodeFactory(NodeWaits waits) {
         this.waits = waits;
     }
 
