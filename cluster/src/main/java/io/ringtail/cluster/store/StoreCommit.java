@@ -175,7 +175,12 @@ public final class StoreCommit implements Commit {
         data.release();
         // Also after a turn that only read: what it read may be another thread's, and not in the log yet.
         if (wroteNow || store.hasPending()) {
-            append();
+            if (wroteNow || !section.mayBlock()) {
+                append();
+            } else {
+                // A worker that has only read has no write to refuse. An event loop may have written as a replica.
+                appendEarly();
+            }
         }
         long position = store.durabilityToAwait(wroteNow);
         // Asked in this order: a sync that fails in between breaks off the wait for the position.

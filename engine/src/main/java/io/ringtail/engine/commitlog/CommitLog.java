@@ -62,6 +62,12 @@ public final class CommitLog implements Closeable {
     private final ReentrantLock appendLock = new ReentrantLock();
     private FrameBuffer writing = new FrameBuffer();
 
+    /**
+     * Whether the writing buffer has a frame. It is set under the frame lock as well, so that a holder of that lock
+     * finds each entry in the pending buffer, in this frame, or before the appended position.
+     */
+    private volatile boolean isWriting;
+
     /** Written under the append lock, and read anywhere. */
     private volatile boolean closed;
 
@@ -163,9 +169,12 @@ public final class CommitLog implements Closeable {
         batch.reset();
     }
 
-    /** Whether there is anything for {@link #append}. The caller holds the frame lock. */
+    /**
+     * Whether anything that was added is not in a file yet. That includes the frame that another thread is writing, for
+     * which {@link #append} waits. The caller holds the frame lock.
+     */
     public boolean hasPending() {
-        return !frame().isEmpty();
+        return isWriting || !frame().isEmpty();
     }
 
     /** Bytes that wait for {@link #append}; append before it reaches 2 GiB. The caller holds the frame lock. */
@@ -222,7 +231,12 @@ public final class CommitLog implements Closeable {
 
     /** Writes the writing buffer, if there is anything in it. Called with the append lock held. */
     private void writeFrame() throws IOException {
-        if (!writing.isEmpty() && (segments.write(writing) || syncer.policy() == SyncPolicy.ALWAYS)) {
+        if (writing.isEmpty()) {
+            return;
+        }
+        boolean hasWork = segments.write(writing);
+        isWriting = false;
+        if (hasWork || syncer.policy() == SyncPolicy.ALWAYS) {
             syncer.wake();
         }
     }
@@ -235,6 +249,7 @@ public final class CommitLog implements Closeable {
                 writing = pending;
                 pending = swap;
                 pending.hasHeaders |= writing.hasHeaders;
+                isWriting = true;
             }
         } finally {
             frameLock.unlock();

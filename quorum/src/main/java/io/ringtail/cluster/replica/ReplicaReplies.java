@@ -176,7 +176,10 @@ public final class ReplicaReplies {
         }
         for (int i = 0; i < replies.size(); i++) {
             Reply reply = replies.get(i);
-            if (failure != null) {
+            if (failure != null && node.data().readsAwaitSync()) {
+                // A read may have seen what the log has not taken.
+                writeRefusal(reply, new Refusal(ReplyStatus.REFUSED, failure));
+            } else if (failure != null) {
                 takeBack(reply, failure);
             } else if (reply.standsIn && turnHintFailure != null) {
                 takeBack(reply, turnHintFailure);
