@@ -115,8 +115,7 @@ public final class ReplicaData implements AutoCloseable {
             return false;
         }
         Acceptance acceptance = patch(key, patch);
-        return acceptance == Acceptance.ACCEPTED
-                || (acceptance == Acceptance.REFUSED && refusedActor() != StoreSession.CLOSED_ACTOR);
+        return acceptance == Acceptance.ACCEPTED || acceptance == Acceptance.REFUSED;
     }
 
     public Stamps stamps() {
@@ -188,7 +187,8 @@ public final class ReplicaData implements AutoCloseable {
     private Acceptance patchHeld(Key key, ValuePatch patch) throws IOException {
         long closed = times.closed();
         if (closed != 0 && Long.compareUnsigned(patch.hlc(), closed) <= 0) {
-            return session.refuse(closed, StoreSession.CLOSED_ACTOR);
+            // Only the whole record says whether it is of a committed entry, which must not be refused.
+            return Acceptance.COLD;
         }
         if (session.get(key, held, ValuePart.NONE, false) != Lookup.FOUND || held.isCausal() || !held.hasValue()) {
             return Acceptance.COLD;
