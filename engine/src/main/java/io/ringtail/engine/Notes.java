@@ -48,6 +48,12 @@ public final class Notes {
         live.put(id, note);
     }
 
+    /** Logs a note and its removal together. A start never sees such a remark, but the restore of a backup does. */
+    public void remark(long id, byte[] note) {
+        writers.current().log.get().addNote(id, note);
+        writers.current().log.get().addNote(id, REMOVED);
+    }
+
     public void remove(long id) {
         if (live.remove(id) != null) {
             writers.current().log.get().addNote(id, REMOVED);

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * for the disk and is taken before the manifest lock.
  */
 public final class StoreBackups {
+    /** The id of the {@linkplain Notes#remark remark} that {@link #markEnd} logs. */
+    public static final long END_NOTE_ID = -2;
+
     /** For how long tables stay pinned when no backup asks for anything. */
     private static final long LEASE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -64,6 +67,17 @@ public final class StoreBackups {
     /** Takes effect with the next flush. Does not wait. */
     public void archiveBytesMax(long bytes) {
         archiveBytesMax = bytes;
+    }
+
+    /** Whether the store keeps its old log for the next backup. */
+    public boolean isArchiving() {
+        return files.exists(archive);
+    }
+
+    /** Says in the log that the records of the backup with this last moment end here. */
+    public void markEnd(long momentMillis) {
+        byte[] note = ByteBuffer.allocate(Long.BYTES).putLong(momentMillis).array();
+        context.writeLock().runLocked(() -> context.log().notes().remark(END_NOTE_ID, note));
     }
 
     /** Keeps the tables of now, and the log behind them, until {@link #unpin}. */

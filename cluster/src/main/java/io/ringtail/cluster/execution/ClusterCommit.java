@@ -73,12 +73,16 @@ final class ClusterCommit implements Commit {
     /** Commits the staged changes, or restarts the job. */
     void commitStaged() {
         Overlay overlay = context.overlay;
-        if (context.client().isLed()) {
-            entries.commit(overlay);
-        } else if (blind.needLeader(overlay.changes())) {
-            blind.commit(overlay);
-        } else {
-            overlay.commitChanges();
+        try {
+            if (context.client().isLed()) {
+                entries.commit(overlay);
+            } else if (blind.needLeader(overlay.changes())) {
+                blind.commit(overlay);
+            } else {
+                overlay.commitChanges();
+            }
+        } finally {
+            records.endCommit();
         }
     }
 

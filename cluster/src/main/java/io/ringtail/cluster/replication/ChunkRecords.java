@@ -80,6 +80,14 @@ final class ChunkRecords {
         return new ChunkRecords(first, count, tokens);
     }
 
+    /** The time in the key of a chunk; 0 for any other key. */
+    static long hlcOf(Key key) {
+        boolean isChunk = key.database() == Key.HIDDEN_DATABASE
+                && key.size() - key.subkeyOffset() == SUBKEY_SIZE
+                && key.bytes()[key.subkeyOffset()] == SUBKEY_TAG;
+        return isChunk ? LogEntry.longAt(key.bytes(), key.subkeyOffset() + 1) : 0;
+    }
+
     void write(MessageWriter out) {
         out.writeKey(first).writeVarint(count).writeVarint(tokens.length);
         for (long token : tokens) {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class EntryLog {
 
     /** The note with the terms: shard, promised and established, eight bytes each. Other ids are of proposals. */
-    private static final long TERMS = 0;
+    static final long TERMS = 0;
 
     static final class Held {
         final long id;

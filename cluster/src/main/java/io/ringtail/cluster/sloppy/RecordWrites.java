@@ -26,12 +26,18 @@ public final class RecordWrites implements ChangeSink {
     private final Peers peers;
     private final Quorums quorums;
     private final Record outgoing = new Record();
+    private final CommitVersions versions = new CommitVersions();
     private @Nullable SteppedWrites steps;
 
     public RecordWrites(RunContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
         this.quorums = peers.quorums();
+    }
+
+    /** Follows the last change of a commit. */
+    public void endCommit() {
+        versions.end(context.store);
     }
 
     /** Sends the writes that {@code writes} makes in steps, because pages of a tree are among them. */
@@ -53,6 +59,7 @@ public final class RecordWrites implements ChangeSink {
 
     @Override
     public void bury(FreedPages pages) {
+        versions.add(pages.hlc());
         Objects.requireNonNull(steps).add(pages);
     }
 
@@ -62,6 +69,7 @@ public final class RecordWrites implements ChangeSink {
         FetchedRecord entry = client.fetched.find(key);
         int replyIndex = client.reply.index();
         client.wroteVersion(record.maxHlc());
+        versions.add(record.maxHlc());
         context.storeCommit.noteWrite();
         // An element without an entry was met by a walk, or belongs to a collection that had no such records.
         boolean isComputed = isComputed(entry, record.maxHlc()) || (entry == null && record.isCausal());
@@ -102,6 +110,7 @@ public final class RecordWrites implements ChangeSink {
 
     @Override
     public void patch(Key key, ValuePatch patch) {
+        versions.add(patch.hlc());
         ClientState client = context.client();
         FetchedRecord entry = Objects.requireNonNull(client.fetched.find(key));
         context.storeCommit.noteWrite();
@@ -128,6 +137,7 @@ public final class RecordWrites implements ChangeSink {
 
     @Override
     public void clear(int database, long hlc) {
+        versions.add(hlc);
         ClientState client = context.client();
         context.storeCommit.noteWrite();
         quorums.clear(database, hlc, client.writes(), client.reply.index());

@@ -1,5 +1,7 @@
 package io.ringtail.server.backup;
 
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.StoreBackups.Item;
 import io.ringtail.server.command.backup.Backup;
 import io.ringtail.server.command.backup.BackupFile;
@@ -17,7 +19,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -41,6 +42,7 @@ public final class BackupRun {
     /** A description that is larger could not be read back. */
     private static final int DESCRIPTION_BYTES_MAX = 60 << 20;
 
+    private final BackupNetwork network;
     private final BackupPlace place;
     private final BackupPlace.Writer writer;
     private final List<Endpoint> given;
@@ -52,7 +54,7 @@ public final class BackupRun {
     /** Whether another writer may have changed the place since {@code newest} was read. */
     private boolean isOutdated;
 
-    private long renewedNanos = System.nanoTime();
+    private long renewedNanos;
     private String toldOfAge = "";
 
     /**
@@ -67,6 +69,19 @@ public final class BackupRun {
     public BackupRun(
             BackupPlace place, BackupPlace.Writer writer, List<Endpoint> given, Choices choices, Consumer<String> out)
             throws IOException {
+        this(new SocketNetwork(), place, writer, given, choices, out);
+    }
+
+    public BackupRun(
+            BackupNetwork network,
+            BackupPlace place,
+            BackupPlace.Writer writer,
+            List<Endpoint> given,
+            Choices choices,
+            Consumer<String> out)
+            throws IOException {
+        this.network = network;
+        this.renewedNanos = network.nanoTime();
         this.place = place;
         this.writer = writer;
         this.given = given;
@@ -82,7 +97,7 @@ public final class BackupRun {
 
     private SourceCluster connect() throws IOException {
         SourceCluster cluster = new SourceCluster(
-                Stream.concat(found.stream(), given.stream()).distinct().toList(), choices.onlyFirst);
+                network, Stream.concat(found.stream(), given.stream()).distinct().toList(), choices.onlyFirst);
         if (newest != null && newest.topology().clusterId() != cluster.topology.clusterId()) {
             cluster.close();
             throw new IOException(place + " has backups of another cluster: use a new place");
@@ -196,9 +211,9 @@ public final class BackupRun {
      */
     public void follow(Duration betweenBackups, BooleanSupplier isStopped) throws IOException {
         String trouble = "";
-        long toldNanos = System.nanoTime();
+        long toldNanos = network.nanoTime();
         while (!isStopped.getAsBoolean()) {
-            LockSupport.parkNanos(PERIOD_NANOS);
+            network.pause(PERIOD_NANOS);
             String now = "";
             try {
                 round(betweenBackups, writer.idleMillis());
@@ -208,10 +223,10 @@ public final class BackupRun {
                 now = "the backup is falling behind: " + e.getMessage();
             }
             // The words of one outage differ from round to round, because they name objects.
-            boolean isDue = now.isEmpty() || trouble.isEmpty() || System.nanoTime() - toldNanos > RETELL_NANOS;
+            boolean isDue = now.isEmpty() || trouble.isEmpty() || network.nanoTime() - toldNanos > RETELL_NANOS;
             if (isDue && !now.equals(trouble)) {
                 trouble = now;
-                toldNanos = System.nanoTime();
+                toldNanos = network.nanoTime();
                 out.accept(trouble.isEmpty() ? "the backup has caught up" : trouble);
             }
         }
@@ -251,12 +266,12 @@ public final class BackupRun {
     }
 
     /** The state of the node with the latest epoch, at the time of the latest clock. */
-    private static Backup.State moment(SourceCluster cluster) throws IOException {
+    private Backup.State moment(SourceCluster cluster) throws IOException {
         List<Backup.State> states = new ArrayList<>();
         for (SourceNode node : cluster.nodes.values()) {
             states.add(node.state());
         }
-        LockSupport.parkNanos(cluster.topology.members().size() > 1 ? SETTLE_NANOS : 0);
+        network.pause(cluster.topology.members().size() > 1 ? SETTLE_NANOS : 0);
         return Collections.max(states, Comparator.comparingLong(state -> state.topology().revision()))
                 .at(states.stream().mapToLong(Backup.State::millis).max().orElseThrow());
     }
@@ -268,7 +283,11 @@ public final class BackupRun {
      */
     private boolean extend(SourceCluster cluster, Backup backup, Backup.State state, long idleMillis)
             throws IOException {
-        List<NodeCopy> copies = withLogs(cluster, backup.nodes(), state.millis());
+        if (!canReach(cluster, backup, state.topology())) {
+            return false;
+        }
+        long throughMillis = Math.max(backup.throughMillis(), state.millis());
+        List<NodeCopy> copies = withLogs(cluster, backup.nodes(), throughMillis);
         Set<Long> extended = ids(copies);
         boolean isWhole = backup.isPartial()
                 ? !extended.isEmpty()
@@ -279,7 +298,6 @@ public final class BackupRun {
         if (!state.isLike(states.getLast())) {
             states.add(state);
         }
-        long throughMillis = Math.max(backup.throughMillis(), state.millis());
         Backup longer = new Backup(throughMillis, backup.isPartial(), states, copies);
         boolean isIdle = states.size() == backup.states().size() && backup.nodes().containsAll(copies);
         if (isWhole && isIdle && throughMillis - backup.throughMillis() < idleMillis) {
@@ -293,18 +311,27 @@ public final class BackupRun {
         return true;
     }
 
+    /**
+     * Whether a backup can go on across the changes of the members since its start. It cannot if a single node has
+     * become a cluster or the reverse, because a restore cuts their logs by different rules.
+     */
+    private static boolean canReach(SourceCluster cluster, Backup backup, Topology now) throws IOException {
+        List<Member> before = backup.topology().members();
+        long stayed = before.stream().filter(member -> now.indexOf(member.id()) >= 0).count();
+        return (before.size() == 1 ? now.members().size() == 1 : stayed > 1)
+                && !cluster.hasHadTurnoverSince(backup.topology());
+    }
+
     /** Those of the copies whose logs could be brought up to date. */
     private List<NodeCopy> withLogs(SourceCluster cluster, List<NodeCopy> copies, long millis) throws IOException {
-        List<NodeCopy> longer = new ArrayList<>();
+        List<NodeCopy> longer = cluster.withLogs(copies, millis);
         List<BackupFile> grown = new ArrayList<>();
         for (NodeCopy copy : copies) {
-            SourceNode node = cluster.nodes.get(copy.nodeId());
-            NodeCopy next = node == null ? null : node.withLog(copy, millis);
-            if (next != null) {
-                longer.add(next);
-                // The segments before the last known one are in the place, and the node may have deleted them.
-                next.segmentFiles().stream().skip(Math.max(0, copy.segments().size() - 1)).forEach(grown::add);
-            }
+            // The segments before the last known one are in the place, and the node may have deleted them.
+            longer.stream()
+                    .filter(next -> next.nodeId() == copy.nodeId())
+                    .flatMap(next -> next.segmentFiles().stream().skip(Math.max(0, copy.segments().size() - 1)))
+                    .forEach(grown::add);
         }
         for (int i = 0; i < grown.size(); i++) {
             boolean isSealed = i + 1 < grown.size() && grown.get(i + 1).nodeId() == grown.get(i).nodeId();
@@ -322,8 +349,8 @@ public final class BackupRun {
 
     /** Also within a file, because a slow place may need longer for one table than nodes keep it. */
     private void maybeRenew(SourceCluster cluster, BackupFile file) throws IOException {
-        if (System.nanoTime() - renewedNanos > RENEW_NANOS) {
-            renewedNanos = System.nanoTime();
+        if (network.nanoTime() - renewedNanos > RENEW_NANOS) {
+            renewedNanos = network.nanoTime();
             for (SourceNode node : cluster.nodes.values()) {
                 node.renew();
             }

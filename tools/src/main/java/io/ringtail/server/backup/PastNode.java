@@ -15,9 +15,9 @@ import io.ringtail.engine.sstable.SstableFiles;
 import io.ringtail.engine.tree.TreeDelta;
 import io.ringtail.server.command.backup.BackupFile;
 import io.ringtail.server.command.backup.NodeCopy;
+import io.ringtail.server.command.service.NodeIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,41 +29,38 @@ import java.util.TreeMap;
 final class PastNode {
     private PastNode() {}
 
-    /**
-     * Makes a directory that opens as a store with the node's tables.
-     *
-     * @param from has the files of the backup
-     */
-    static void layOut(Path from, NodeCopy copy, Path scratch) throws IOException {
-        Path tables = Files.createDirectories(scratch.resolve("tables"));
+    /** Opens a scratch store with the node's tables. */
+    static Store open(RestoreDisk disk, NodeCopy copy) throws IOException {
+        String name = NodeIds.name(copy.nodeId());
+        Path directory = disk.scratch().directory().resolve(name);
+        Path tables = directory.resolve("tables");
+        disk.fileSystem().createDirectories(tables);
         List<Long> ids = new ArrayList<>();
         for (BackupFile table : copy.tableFiles()) {
-            Path file = from.resolve(table.name()).toRealPath();
-            Files.createSymbolicLink(SstableFiles.path(tables, table.item().id()), file);
+            disk.linker().link(disk.files().resolve(table.name()), SstableFiles.path(tables, table.item().id()));
             ids.add(table.item().id());
         }
-        Manifest.create(BackupDirectory.FILES, scratch, ManifestState.empty(copy.nodeId()).withTables(List.of(), ids));
+        Manifest.create(disk.fileSystem(), directory, ManifestState.empty(copy.nodeId()).withTables(List.of(), ids));
+        return disk.open(name);
     }
 
     /**
-     * Merges the log up to a time. The log of a single node is cut between two frames, as a crash cuts it. In a cluster
-     * each record is judged by its own time, so that all replicas agree on what is left out.
+     * Tells the node's clear floors and its log.
+     *
+     * @param cutHlc see {@link ArchivedLog#replay}
      */
-    static void replay(Path from, NodeCopy copy, boolean isAlone, long throughHlc, Store into)
-            throws IOException {
+    static void replay(RestoreDisk disk, NodeCopy copy, long cutHlc, CommitLogReplay into) throws IOException {
         SortedMap<Long, Path> segments = new TreeMap<>();
-        copy.segmentFiles().forEach(segment -> segments.put(segment.item().id(), from.resolve(segment.name())));
-        CommitLogReplay store = new Through(throughHlc, into.unlogged());
+        copy.segmentFiles().forEach(each -> segments.put(each.item().id(), disk.files().resolve(each.name())));
         for (Map.Entry<Integer, Long> floor : copy.checkpoint().floors().entrySet()) {
-            store.clear(floor.getKey(), floor.getValue());
+            into.clear(floor.getKey(), floor.getValue());
         }
-        long start = copy.checkpoint().logStart();
-        ArchivedLog.replay(BackupDirectory.FILES, segments, start, copy.logEnd(), isAlone ? throughHlc : -1, store);
-        store.end();
-        into.flush();
+        ArchivedLog.replay(disk.fileSystem(), segments, copy.checkpoint().logStart(), copy.logEnd(), cutHlc, into);
+        into.end();
     }
 
-    private record Through(long lastHlc, CommitLogReplay store) implements CommitLogReplay {
+    /** Passes on the changes that are not later than a time. */
+    record Through(long lastHlc, CommitLogReplay store) implements CommitLogReplay {
         @Override
         public void record(Key key, Record record) throws IOException {
             if (Long.compareUnsigned(record.maxHlc(), lastHlc) <= 0) {

@@ -1,9 +1,7 @@
 package io.ringtail.server.backup;
 
-import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.register.RegisterState;
 import io.ringtail.cluster.register.TopologyFile;
-import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -13,21 +11,13 @@ import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
-import io.ringtail.engine.StoreSession;
-import io.ringtail.engine.commitlog.CommitLogReplay;
 import io.ringtail.engine.compaction.TombstoneRule;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.MergingCursor;
-import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.server.command.backup.Backup;
 import io.ringtail.server.command.backup.BackupFile;
-import io.ringtail.server.command.backup.NodeCopy;
-import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.data.NodeFile;
 import io.ringtail.server.security.WithheldSecret;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -44,7 +34,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 public final class Restore implements Closeable {
     private static final long MEMTABLE_BYTES_MAX = 64 << 20;
     private static final long TABLE_BYTES = 64 << 20;
-    private static final long TOLD_RECORDS = 5_000_000;
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
@@ -130,12 +118,15 @@ public final class Restore implements Closeable {
         }
     }
 
-    private Store open(Path directory) throws IOException {
-        StoreOptions options = StoreOptions.of(directory)
+    private StoreOptions options(Path directory) {
+        return StoreOptions.of(directory)
                 .withoutThreads()
                 .withTombstoneRule(TombstoneRule.KEEP)
                 .withSizes(memtableBytes, 1 << 20, TABLE_BYTES, 1 << 20);
-        stores.add(Store.open(options, StoreListener.NONE));
+    }
+
+    private Store open(Path directory) throws IOException {
+        stores.add(Store.open(options(directory), StoreListener.NONE));
         return stores.getLast();
     }
 
@@ -163,53 +154,17 @@ public final class Restore implements Closeable {
 
     /** @param nodes in the order of the ring's members */
     private long fill(Ring ring, List<Store> nodes, Consumer<String> out) throws IOException {
-        Ring before = Ring.of(backup.topology());
         long bytes = backup.files().stream().mapToLong(BackupFile::size).sum();
         out.accept(String.format(Locale.ROOT, "reading %,d bytes of %s", bytes, from));
         Path scratch = directories.scratch();
         Path files = from.localFiles(backup.files(), Files.createDirectory(scratch.resolve("files"), OWNER_ONLY));
-        List<RecordCursor> cursors = new ArrayList<>();
-        for (NodeCopy copy : backup.nodes()) {
-            out.accept("reading the log of node " + NodeIds.name(copy.nodeId()));
-            Path directory = scratch.resolve(NodeIds.name(copy.nodeId()));
-            PastNode.layOut(files, copy, directory);
-            Store past = open(directory);
-            PastNode.replay(files, copy, before.hasOnly(copy.nodeId()), HybridLogicalClock.lastOf(millis), past);
-            try (StoreSession session = past.session()) {
-                cursors.add(new PastNode.Records(session.scan(0, -1), copy, before));
-                nodes.forEach(node -> copyFloors(session, node));
-            }
+        RestoreDisk disk = new RestoreDisk(
+                files, options(scratch), (table, link) -> Files.createSymbolicLink(link, table.toRealPath()));
+        NewNodes into = new NewNodes(ring, nodes, out);
+        try (PastCluster past = new PastCluster(backup, disk, Set.of())) {
+            past.replay(millis, into, out);
         }
-        List<CommitLogReplay> inputs = nodes.stream().map(Store::unlogged).toList();
-        long count = 0;
-        try (RecordCursor merged = new MergingCursor(cursors)) {
-            while (merged.next()) {
-                ReplicaSet replicas = PastNode.replicas(ring, merged.key());
-                for (int i = 0; i < replicas.count(); i++) {
-                    inputs.get(replicas.preference()[i]).record(merged.key(), merged.record());
-                }
-                if (++count % TOLD_RECORDS == 0) {
-                    out.accept("written: " + Math.unsignedMultiplyHigh(merged.key().token(), 100) + " %");
-                }
-            }
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
-        for (Store node : nodes) {
-            node.flush();
-        }
-        return count;
-    }
-
-    private static void copyFloors(StoreSession past, Store node) {
-        node.writeLock().lock();
-        try {
-            IntStream.range(0, Key.MAX_DATABASES)
-                    .filter(database -> past.floor(database) != 0)
-                    .forEach(database -> node.clear(database, past.floor(database)));
-        } finally {
-            node.writeLock().unlock();
-        }
+        return into.recordCount();
     }
 
     /** Deletes all that is unfinished. */

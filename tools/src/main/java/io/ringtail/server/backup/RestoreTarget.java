@@ -32,7 +32,7 @@ final class RestoreTarget implements Closeable {
     private static final String MOVES = "moves";
 
     /** What a restore makes in {@code restoring/}. A folder of that name with anything else is the operator's. */
-    private static final String SCRATCH_NAMES = "new|files|moves(\\.tmp)?|LOCK|[0-9a-f]{12}";
+    private static final String SCRATCH_NAMES = "new|files|late|finished|moves(\\.tmp)?|LOCK|[0-9a-f]{12}";
 
     private static final int ROOT = 0;
 

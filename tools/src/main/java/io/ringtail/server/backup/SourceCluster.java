@@ -5,6 +5,7 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.server.command.backup.NodeCopy;
 import io.ringtail.server.remote.Endpoint;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,11 +32,14 @@ final class SourceCluster implements Closeable {
 
     final Topology topology;
 
+    private final BackupNetwork network;
+
     /**
      * @param known where to look first. The other members are looked for at the addresses that they announce. With TLS
      *     their ports are taken to be as far from the announced ones as that of the first is
      */
-    SourceCluster(Collection<Endpoint> known, boolean onlyFirst) throws IOException {
+    SourceCluster(BackupNetwork network, Collection<Endpoint> known, boolean onlyFirst) throws IOException {
+        this.network = network;
         Topology told = null;
         long firstId = 0;
         for (Endpoint endpoint : known) {
@@ -62,7 +66,7 @@ final class SourceCluster implements Closeable {
     private @Nullable Topology connect(Endpoint endpoint, @Nullable Topology expected) throws IOException {
         SourceNode node = null;
         try {
-            node = new SourceNode(endpoint);
+            node = new SourceNode(network, endpoint);
             Topology told = node.state().topology();
             if (Objects.requireNonNullElse(expected, told).indexOf(node.id) < 0) {
                 throw new IOException(endpoint + " is no member of the cluster");
@@ -78,6 +82,52 @@ final class SourceCluster implements Closeable {
             node.close();
         }
         return null;
+    }
+
+    /** Whether a member that a topology lacks may have come and gone since. */
+    boolean hasHadTurnoverSince(Topology earlier) throws IOException {
+        if (topology.epoch() != earlier.epoch()) {
+            for (SourceNode node : nodes.values()) {
+                if (node.turnoverEpoch() > earlier.epoch()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Those of the copies whose logs can be brought up to a moment, with the segments for that.
+     *
+     * <p>The nodes cannot list their logs at one instant, so they are asked in rounds. The first round moves all clocks
+     * past the moment. By then a majority has stored each entry that an entry up to the moment builds on. The next round
+     * marks where the records of the backup end. The last round lists logs that have the whole entry of each such record.
+     */
+    List<NodeCopy> withLogs(List<NodeCopy> copies, long millis) throws IOException {
+        List<NodeCopy> first = listLogs(copies, millis);
+        if (topology.members().size() == 1) {
+            return first;
+        }
+        // Logs that stand still are of one instant. They need no mark, so an idle cluster adds nothing to its backup.
+        if (first.size() == topology.members().size() && first.equals(listLogs(copies, millis))) {
+            return first;
+        }
+        for (SourceNode node : nodes.values()) {
+            node.markEnd(millis);
+        }
+        return listLogs(copies, millis);
+    }
+
+    private List<NodeCopy> listLogs(List<NodeCopy> copies, long millis) throws IOException {
+        List<NodeCopy> longer = new ArrayList<>();
+        for (NodeCopy copy : copies) {
+            SourceNode node = nodes.get(copy.nodeId());
+            NodeCopy next = node == null ? null : node.withLog(copy, millis);
+            if (next != null) {
+                longer.add(next);
+            }
+        }
+        return longer;
     }
 
     /** Whether some members have every write that was acknowledged at the level of its keyspace. */

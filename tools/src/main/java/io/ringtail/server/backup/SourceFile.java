@@ -11,13 +11,13 @@ import java.nio.file.Path;
  * @param mayLink whether the file no longer changes, and the operator allows hard links
  * @param progress is called before each read
  */
-record SourceFile(BackupFile file, SourceNode node, long savedBytes, boolean mayLink, Progress progress) {
+public record SourceFile(BackupFile file, SourceNode node, long savedBytes, boolean mayLink, Progress progress) {
     interface Progress {
         void beforeRead() throws IOException;
     }
 
     /** The bytes at {@code [from, to)}. */
-    byte[] read(long from, long to) throws IOException {
+    public byte[] read(long from, long to) throws IOException {
         progress.beforeRead();
         return node.read(file, from, Math.toIntExact(to - from));
     }

@@ -8,6 +8,7 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.node.Turnover;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreBackups.Item;
@@ -17,11 +18,11 @@ import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.Arguments;
+import io.ringtail.server.command.service.ClusterView;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.Settings;
-import io.ringtail.server.data.ClusterDataSource;
 import io.ringtail.server.security.WithheldSecret;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,6 +57,8 @@ public final class BackupCommands {
         all.add("renew", 2, BackupCommands::renew, "Keeps them for another ten minutes.", "");
         all.add("end", 3, BackupCommands::end, "Lets them go.", "number");
         all.add("log", 4, all::log, "Syncs the log and lists its segments.", "position moment");
+        all.add("mark", 3, BackupCommands::mark, "Marks the end of a backup's records in the log.", "moment");
+        all.add("turnover", 2, BackupCommands::turnover, "Tells the last join that a departure has followed.", "");
         all.add("path", 4, BackupCommands::path, "Tells where a file is.", "TABLE|LOG id");
         all.add("read", 6, BackupCommands::read, "Reads a part of a file.", "TABLE|LOG id offset size");
         all.add("saved", 3, all::saved, "Notes the last moment of a complete backup.", "moment");
@@ -64,11 +67,11 @@ public final class BackupCommands {
 
     private void add(String name, int arity, Step step, String summary, String syntax) {
         CommandHandler handler = call -> {
-            if (!(services.data() instanceof ClusterDataSource data)) {
+            if (!(services.data().cluster() instanceof ClusterView cluster)) {
                 throw new CommandException("ERR this server has no data directory");
             }
             try {
-                step.run(call, data.store());
+                step.run(call, cluster.node().store());
             } catch (IOException e) {
                 throw new CommandException("ERR the backup cannot go on: " + e.getMessage());
             }
@@ -82,7 +85,9 @@ public final class BackupCommands {
 
     private void state(Call call, Store store) throws IOException {
         ClusterNode node = NodeIds.member(services);
-        long millis = Math.max(node.clock().nowMillis(), HybridLogicalClock.millis(store.maxHlc()));
+        // A table may have the first records of an entry. The hybrid clock has seen the time of that whole entry.
+        long hlc = Math.max(node.clock().nowHlc(), store.maxHlc());
+        long millis = Math.max(node.clock().nowMillis(), HybridLogicalClock.millis(hlc));
         MessageWriter out = new MessageWriter().beginBare().writeLong(store.nodeId());
         boolean hasSecret = services.configuration().differs(Settings.CLUSTER_SECRET);
         byte[] users = WithheldSecret.withhold(services.data().users().read(), hasSecret);
@@ -119,6 +124,15 @@ public final class BackupCommands {
         MessageWriter out = new MessageWriter().beginBare();
         NodeCopy.writeItems(out, segments);
         call.reply().bulk(out.toByteArray());
+    }
+
+    private static void mark(Call call, Store store) {
+        store.backups().markEnd(natural(call, 2));
+        call.reply().ok();
+    }
+
+    private static void turnover(Call call, Store store) {
+        call.reply().integer(Turnover.epochOf(store));
     }
 
     private void saved(Call call, Store store) throws IOException {
