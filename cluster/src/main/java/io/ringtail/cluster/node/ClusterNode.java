@@ -1,12 +1,10 @@
 package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
-import io.ringtail.cluster.antientropy.CatchUp;
 import io.ringtail.cluster.clock.AgreedClock;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
-import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.SelfReport;
@@ -95,7 +93,6 @@ public final class ClusterNode implements RingView {
     private final NodeStanding standing;
     private final ReplicaUpkeep upkeep;
     private final ControlMessages messages;
-    private final CatchUp catchUp;
     private final NodeCatalog catalog;
     private final List<DataLoop> dataLoops = new ArrayList<>();
     private final AtomicInteger nextLoop = new AtomicInteger();
@@ -120,8 +117,6 @@ public final class ClusterNode implements RingView {
                 options.heldElementsMax());
         none = Ring.of(
                 Topology.alone(1, "none", new Member(selfId, "none", 1, 1, 1, ""), 1, List.of(Keyspace.DEFAULT)));
-        boolean hasAmnesia = store.mayHaveForgotten() && !options.flaws().contains(Flaw.AMNESIA_IGNORED);
-        catchUp = new CatchUp(selfId, store, hasAmnesia ? Amnesia.TOTAL : Amnesia.NONE, place.storeListener());
         leadership = new Leadership(
                 store,
                 this,
@@ -146,6 +141,7 @@ public final class ClusterNode implements RingView {
     private SelfReport report() {
         return place.report()
                 .get()
+                .withProtocolVersion(options.protocolVersion())
                 .withSettled(upkeep.settlement.said().withClean(upkeep.cleanup.cleanEpoch()))
                 .withClusterClientPort(clusterClientPort)
                 .withSentinel(sentinel);
@@ -153,6 +149,7 @@ public final class ClusterNode implements RingView {
 
     private void beforeRing(Ring ring) {
         standing.beforeRing(ring);
+        upkeep.copyCheck.beforeRing(ring);
         upkeep.settlement.ringChanged(ring);
         place.store().residents().hasPeers(!ring.hasOnly(selfId));
         if (!ring.hasOnly(selfId)) {
@@ -216,7 +213,7 @@ public final class ClusterNode implements RingView {
             clock.awaitComparison();
         }
         leadership.start(this::isMember);
-        upkeep.startSyncing(catchUp);
+        upkeep.startSyncing();
         standing.start();
     }
 
@@ -310,12 +307,12 @@ public final class ClusterNode implements RingView {
 
     @Override
     public Amnesia amnesia() {
-        return catchUp.amnesia();
+        return upkeep.catchUp.amnesia();
     }
 
     /** How many of its partitions this node may have forgotten writes of. */
     public int partitionsCatchingUp() {
-        return catchUp.partitionsBehind(ring());
+        return upkeep.catchUp.partitionsBehind(ring());
     }
 
     /** How many of its slots take the slower way through quorum reads. */
@@ -334,11 +331,12 @@ public final class ClusterNode implements RingView {
     }
 
     /**
-     * Why commands on data are refused, as an error reply: this node is no member, yet or any more. Null when it is
-     * one.
+     * Why commands on data are refused, as an error reply: this node is no member, or is not sure of its data or of
+     * the time yet. Null when they are served.
      */
     public @Nullable String refusal() {
-        return standing.refusal();
+        String refusal = standing.refusal();
+        return refusal != null ? refusal : upkeep.copyCheck.refusal();
     }
 
     @Override

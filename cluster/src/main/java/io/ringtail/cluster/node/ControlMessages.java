@@ -37,6 +37,10 @@ final class ControlMessages implements TransportListener, GossipListener {
             node.transfers().request(from, reader);
             return;
         }
+        if (type == MessageType.HORIZON) {
+            node.upkeep().copyCheck.request(from, reader);
+            return;
+        }
         if (type == MessageType.JOIN) {
             node.versions().followVersions();
         }

@@ -56,6 +56,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
     private final ClusterNode node;
     private final Loop loop;
     private final Calls calls;
+    private final @Nullable Quarantine quarantine;
     private final Quorums quorums;
     private final Replica replica;
     private final Relay relay;
@@ -89,7 +90,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
         QuorumOptions options = node.options().quorums();
         this.askTimeoutMillis = options.writeTimeoutMillis();
         this.beginTurn = beginTurn;
-        calls = new Calls(transport, loop);
+        quarantine = node.upkeep().copyCheck.beganAsCopy() ? new Quarantine(transport, node.upkeep().copyCheck) : null;
+        calls = new Calls(quarantine == null ? transport : quarantine, loop);
         reachability = id -> transport.isResponsive(id) && !node.liveness().isDown(id);
         HintSink hints = node.upkeep().hintSink();
         SlotCounts counts = (database, firstSlot, endSlot, taker) ->
@@ -223,7 +225,9 @@ public final class DataLoop implements TransportListener, PeerRequests {
     @Override
     public void request(ReplyPath from, byte[] message, int offset, int size) {
         MessageType type = reader.begin(message, offset, size);
-        if (type == MessageType.COPIES) {
+        if (quarantine != null && quarantine.refuses(leaders.at, from, type, reader)) {
+            beginTurn.run();
+        } else if (type == MessageType.COPIES) {
             long id = reader.readLong();
             Question asked = Question.read(reader);
             tellCopies(from, id, new OtherClient(from.memberId(), asked.client()), asked.sync());

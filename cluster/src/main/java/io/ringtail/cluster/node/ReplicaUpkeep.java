@@ -3,6 +3,7 @@ package io.ringtail.cluster.node;
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.CatchUp;
 import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.hint.HintBatch;
@@ -12,6 +13,7 @@ import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.membership.SpokenVersions;
 import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.cluster.settle.Settlement;
@@ -53,6 +55,8 @@ final class ReplicaUpkeep {
     private final NodeClock clock;
     private final Leadership leadership;
 
+    final CatchUp catchUp;
+    final CopyCheck copyCheck;
     final HintDelivery hintDelivery;
     final SettledTimes times;
     final Settlement settlement;
@@ -78,14 +82,19 @@ final class ReplicaUpkeep {
         leadership = node.leadership();
         NodeOptions options = node.options();
         Store store = place.store();
+        boolean hasAmnesia = (store.mayHaveForgotten() || CopyCheck.isCopy(store))
+                && !options.flaws().contains(Flaw.AMNESIA_IGNORED);
+        catchUp = new CatchUp(selfId, store, hasAmnesia ? Amnesia.TOTAL : Amnesia.NONE, place.storeListener());
+        copyCheck = new CopyCheck(node, place, calls);
         times = new SettledTimes(options.maxDriftMillis(), options.flaws());
         place.hints().ageOnlyWhile(() -> clock.refusal() == null);
         ReplicaSender sender = new ReplicaSender(
                 this::firstLoop, place.loop(), clock, options.quorums().writeTimeoutMillis());
+        HintWrites hintWrites = new HintWrites(selfId, sender, node, this::keepHere);
         hintDelivery = new HintDelivery(
                 place.hints(),
                 place.loop(),
-                new HintWrites(selfId, sender, node, this::keepHere),
+                (target, batch, told) -> !copyCheck.isQuarantined() && hintWrites.send(target, batch, told),
                 id -> place.transport().isResponsive(id) && !gossiper.isDown(id),
                 options.flaws(),
                 place.storeListener());
@@ -96,7 +105,10 @@ final class ReplicaUpkeep {
                 times,
                 new BookkeepersClock(),
                 place.loop(),
-                () -> gossiper.liveness().states(),
+                // A copy must not become whole, or learn a horizon, before it has been checked.
+                () -> copyCheck.isQuarantined()
+                        ? List.of()
+                        : gossiper.liveness().states(),
                 this::timesChanged,
                 options.repair().graceMillis(),
                 place.storeListener());
@@ -143,6 +155,7 @@ final class ReplicaUpkeep {
     }
 
     void start() {
+        copyCheck.start();
         hintDelivery.start();
         antiEntropy.start(node.dataLoops().getFirst().repairCarrier());
         settlement.start();
@@ -152,7 +165,7 @@ final class ReplicaUpkeep {
     }
 
     /** Starts what needs leaders. */
-    void startSyncing(CatchUp catchUp) {
+    void startSyncing() {
         antiEntropy.catchUp(catchUp, leadership.local::isReelected);
 
         slotSync = new SlotSync(firstLoop(), antiEntropy);
@@ -161,6 +174,7 @@ final class ReplicaUpkeep {
     }
 
     void stop() {
+        copyCheck.stop();
         hintDelivery.stop();
         antiEntropy.stop();
         settlement.stop();
@@ -238,7 +252,7 @@ final class ReplicaUpkeep {
         }
     }
 
-    private void discarded(TokenRanges ranges) {
+    void discarded(TokenRanges ranges) {
         antiEntropy.discarded(ranges);
         for (int i = 0; i < ranges.count(); i++) {
             leadership.stamps.discarded(ranges.first(i), ranges.last(i));

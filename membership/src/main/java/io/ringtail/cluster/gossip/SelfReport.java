@@ -68,9 +68,19 @@ public record SelfReport(
         return epoch == other.epoch
                 && refusesWrites == other.refusesWrites
                 && load.protocolVersion() == other.load.protocolVersion()
+                && settled.closed() == other.settled.closed()
+                && settled.whole() == other.settled.whole()
                 && settled.cleanEpoch() == other.settled.cleanEpoch()
                 && clusterClientPort == other.clusterClientPort
                 && sentinel.equals(other.sentinel);
+    }
+
+    /** Others go by the version, so it is told even while there are no figures of the load. */
+    public SelfReport withProtocolVersion(int version) {
+        NodeLoad told = load.isKnown() ? load : new NodeLoad(version, 0, 0, 0, 0, 0, 0);
+        return new SelfReport(
+                epoch, keys, bytes, hintsWaiting, operationsPerSecond, refusesWrites, told, settled, clusterClientPort,
+                sentinel);
     }
 
     public SelfReport withSettled(Settled other) {

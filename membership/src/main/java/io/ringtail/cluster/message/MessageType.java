@@ -119,7 +119,11 @@ public enum MessageType {
     SEARCH_REPLY(81),
     /** The keys that a page of a member's change list names, for a feed or a follower. */
     NAMES(82),
-    NAMES_REPLY(83);
+    NAMES_REPLY(83),
+
+    /** Up to when a member may have forgotten deletions. */
+    HORIZON(84),
+    HORIZON_REPLY(85);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

@@ -95,6 +95,9 @@ public final class ProtocolVersion {
     /** NAMES, and feeds and followers in the catalog. */
     public static final int FEEDS = 13;
 
+    /** From which on nodes recognize an old copy of a data directory, by HORIZON. */
+    public static final int HORIZONS = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -145,7 +145,8 @@ public final class Placement {
         return keyspace(topology, key).replication();
     }
 
-    static Keyspace keyspace(Topology topology, String key) {
+    /** The keyspace of a key, or of the keys with a prefix. */
+    public static Keyspace keyspace(Topology topology, String key) {
         return topology.keyspaces().stream()
                 .filter(keyspace -> key.startsWith(keyspace.prefix()))
                 .max(Comparator.comparingInt(keyspace -> keyspace.prefix().length()))

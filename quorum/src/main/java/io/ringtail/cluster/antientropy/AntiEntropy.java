@@ -229,10 +229,12 @@ public final class AntiEntropy {
         Ring ring = here.ringView().ring();
         // Before anything is compared: what is closed by now is on some replica, or never will be.
         long closed = books.closedByAll(ring.epoch());
+        long noted = books.notedWhole(ring.epoch());
         List<RepairJobs.Job> jobs = new ArrayList<>(RepairJobs.of(ring, selfId));
         if (jobs.isEmpty()) {
             // Nobody else keeps what this node does.
             books.whole(ring.epoch(), closed);
+            books.announceWhole(ring.epoch(), noted);
             around.loop().schedule(() -> cycle(around, interval), Math.min(interval, IDLE_MILLIS));
             return;
         }
@@ -242,7 +244,7 @@ public final class AntiEntropy {
         new RepairRound(around, ring, jobs, pauseMillis, report -> {
                     if (report.isWhole() || trustsAnyCycle) {
                         counters.cycleEnded(here.clock().nowMillis());
-                        becomeWhole(around, ring.epoch(), closed);
+                        becomeWhole(around, ring.epoch(), closed, noted);
                     }
                     long tookMillis = (around.loop().nanoTime() - beganNanos) / 1_000_000;
                     around.loop().schedule(() -> cycle(around, interval), Math.max(pauseMillis, interval - tookMillis));
@@ -252,7 +254,7 @@ public final class AntiEntropy {
     }
 
     /** Everything was compared with everybody: once it is durable here, this node says so. */
-    private void becomeWhole(Surroundings begun, long epoch, long closed) {
+    private void becomeWhole(Surroundings begun, long epoch, long closed, long noted) {
         if (closed == 0) {
             return;
         }
@@ -266,6 +268,7 @@ public final class AntiEntropy {
                 return;
             }
             books.whole(epoch, closed);
+            books.announceWhole(epoch, noted);
         });
     }
 
@@ -317,11 +320,12 @@ public final class AntiEntropy {
         ask(listener, begun -> {
             Ring ring = here.ringView().ring();
             long closed = books.closedByAll(ring.epoch());
+            long noted = books.notedWhole(ring.epoch());
             List<RepairJobs.Job> jobs =
                     partition < 0 ? RepairJobs.of(ring, selfId) : RepairJobs.of(ring, selfId, partition);
             RepairListener counted = counted(listener, () -> {
                 if (partition < 0) {
-                    becomeWhole(begun, ring.epoch(), closed);
+                    becomeWhole(begun, ring.epoch(), closed, noted);
                 }
             });
             new RepairRound(begun, ring, jobs, 0, counted).next();

@@ -8,6 +8,7 @@ import io.ringtail.engine.StoreListener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,8 @@ public final class CatchUp {
     /** Where the search for partitions begins, so that one that keeps failing holds up no other. */
     private int nextPartition;
 
+    private volatile @Nullable Means current;
+
     /** What it works with, from {@link #start} on. */
     private record Means(RangeRepair.Surroundings around, IntPredicate isReelected) {}
 
@@ -66,13 +69,24 @@ public final class CatchUp {
     }
 
     void start(RangeRepair.Surroundings around, IntPredicate isReelected) {
+        Means means = new Means(around, isReelected);
+        current = means;
         if (!amnesia.isNone()) {
-            around.loop().execute(() -> look(new Means(around, isReelected)));
+            around.loop().execute(() -> look(means));
         }
     }
 
+    /** Forgets what has caught up, because the node has taken itself for the only member. For any thread. */
+    public void beginAnew() {
+        Means before = Objects.requireNonNull(current);
+        before.around.loop().execute(() -> {
+            amnesia = Amnesia.TOTAL;
+            start(before.around, before.isReelected);
+        });
+    }
+
     private void look(Means means) {
-        if (means.around.isStopped().getAsBoolean() || amnesia.isNone()) {
+        if (means != current || means.around.isStopped().getAsBoolean() || amnesia.isNone()) {
             return;
         }
         Ring ring = means.around.here().ringView().ring();
@@ -136,7 +150,7 @@ public final class CatchUp {
                 return;
             }
             loop.execute(() -> {
-                amnesia = left;
+                amnesia = means == current ? left : amnesia;
                 look(means);
             });
         });

@@ -16,6 +16,7 @@ public final class HintBatch {
     private final long target;
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> values = new ArrayList<>();
+    private final List<Integer> sizes = new ArrayList<>();
     private final List<byte[]> dropped = new ArrayList<>();
     private long bytes;
     private long droppedBytes;
@@ -30,6 +31,7 @@ public final class HintBatch {
     void add(byte[] key, byte[] value, int size) {
         keys.add(key);
         values.add(value);
+        sizes.add(size);
         bytes += size;
     }
 
@@ -37,6 +39,10 @@ public final class HintBatch {
     void drop(byte[] key, int size) {
         dropped.add(key);
         droppedBytes += size;
+    }
+
+    void dropGiven(int index) {
+        drop(keys.get(index), sizes.get(index));
     }
 
     void reached(byte[] key) {

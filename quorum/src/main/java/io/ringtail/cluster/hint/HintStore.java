@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -549,6 +550,24 @@ public final class HintStore implements Closeable {
         }
         batch.ended();
         return batch;
+    }
+
+    /** Drops the missed records of some keys, durably. No hint may be added or delivered meanwhile. Blocks. */
+    public void dropRecords(Predicate<Key> isDropped) throws IOException {
+        Key missed = new Key();
+        for (long target : targets()) {
+            HintBatch batch = null;
+            while (batch == null || !batch.isEnd()) {
+                batch = read(target, batch == null ? null : batch.last(), HintDelivery.BATCH_BYTES, Purpose.DELIVER);
+                for (int i = 0; i < batch.count(); i++) {
+                    if (!batch.isFloor(i) && isDropped.test(batch.key(i, missed))) {
+                        batch.dropGiven(i);
+                    }
+                }
+                deleteDropped(batch);
+            }
+        }
+        store.awaitDurable();
     }
 
     /** What cannot be read will not be brought, and counts as dropped. */

@@ -38,6 +38,7 @@ public final class NodeClock implements ReplicaClock {
     private volatile long greatestConfirmedMillis;
 
     private volatile @Nullable String refusal;
+    private volatile @Nullable String prohibition;
 
     /** @param greatestStored the greatest time of anything in the store */
     public NodeClock(WallClock wallClock, long greatestStored, long maxDriftMillis, Set<Flaw> flaws) {
@@ -77,6 +78,11 @@ public final class NodeClock implements ReplicaClock {
         }
     }
 
+    /** Refuses writes for a reason that is not the clock's, given as an error reply. Null allows them again. */
+    public void forbidVersions(@Nullable String reason) {
+        prohibition = reason;
+    }
+
     /** Why no versions are to be made by this clock, as an error reply; null when they are. */
     public @Nullable String refusal() {
         return refusal(wallClock.millis());
@@ -89,7 +95,7 @@ public final class NodeClock implements ReplicaClock {
             // It has jumped since it was last looked at, or the node has been stopped: a moment will tell.
             return "CLUSTERDOWN this node's clock has jumped ahead: it takes no writes until that is compared with other nodes'";
         }
-        return known;
+        return known != null ? known : prohibition;
     }
 
     @Override

@@ -14,4 +14,16 @@ public interface Books {
      * @param through what {@link #closedByAll} was when that began
      */
     void whole(long epoch, long through);
+
+    /** Through which time this node's disk says that it is whole, by the topology of this epoch; 0 if it does not. */
+    default long notedWhole(long epoch) {
+        return 0;
+    }
+
+    /**
+     * This node has compared all once more, so the other replicas have all that any earlier copy of its directory has.
+     *
+     * @param noted what {@link #notedWhole} was when that began
+     */
+    default void announceWhole(long epoch, long noted) {}
 }

@@ -4,6 +4,7 @@ import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.gossip.MemberState;
 import io.ringtail.cluster.gossip.Settled;
 import io.ringtail.cluster.hint.HintStore;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * with keys whose deletion the others have forgotten since. A node does not close while any hint waits here. So while a
  * member is down and hints are kept for it, no tombstone written since can be deleted.
  *
+ * <p>Such a copy must be recognizable. So a node notes on its disk that it is whole, and compares once more before it
+ * announces that. And it notes the {@link Horizon} before it forgets any tombstone.
+ *
  * <p>When the replicas of a partition change, the partition has to be settled anew. When a keyspace changes, all
  * partitions have to, because members may become replicas of keys that they never had. While a partition is moved it is
  * not settled any further.
@@ -35,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Settlement implements Books {
     private static final long KEPT_CLOSED = 64;
+    private static final long KEPT_WHOLE = 65;
+    private static final long KEPT_HORIZON = 66;
+    private static final long KEPT_HORIZON_EPOCH = 67;
 
     private static final long PERIOD_MILLIS = 1_000;
 
@@ -55,8 +62,8 @@ public final class Settlement implements Books {
         }
     }
 
-    /** The times of members that this node knows of, in the order of the topology's. */
-    private record Heard(long closedByAll, long[] wholeOf) {}
+    /** @param allNote whether all members note on their disks that they are whole, which older versions do not */
+    private record Heard(long closedByAll, long wholeByAll, boolean allNote) {}
 
     /** Through which time all members of an epoch had closed their books. */
     private record ClosedByAll(long epoch, long hlc) {}
@@ -73,16 +80,24 @@ public final class Settlement implements Books {
     private final StoreListener listener;
 
     private @Nullable Ring ring;
-    /** By partition, the members that keep it: their ids, ascending, and their indexes. */
+    /** By partition, the members that keep it: their ids, ascending. */
     private long[][] keepers = new long[0][];
-
-    private int[][] keeperIndexes = new int[0][];
 
     private long closingHlc;
     private long closingNanos;
     private boolean keeping;
     private boolean stopped;
     private volatile Settled said;
+
+    /** Through when this node is whole, and how much of that its disk knows. */
+    private Horizon compared = Horizon.NONE;
+
+    private volatile Horizon noted = Horizon.NONE;
+
+    /** The latest horizon that this node knows of, and the latest that its disk knows of. */
+    private Horizon horizon;
+
+    private Horizon keptHorizon;
     private volatile ClosedByAll closedByAll = new ClosedByAll(0, 0);
 
     /**
@@ -112,6 +127,8 @@ public final class Settlement implements Books {
         this.graceMillis = graceMillis;
         this.listener = listener;
         this.said = new Settled(store.kept(KEPT_CLOSED), 0, 0, 0);
+        keptHorizon = new Horizon(store.kept(KEPT_HORIZON), store.kept(KEPT_HORIZON_EPOCH));
+        horizon = keptHorizon;
         closeHere(said.closed());
         hints.closedThrough(said.closed());
     }
@@ -152,14 +169,50 @@ public final class Settlement implements Books {
         }
     }
 
+    @Override
+    public long notedWhole(long epoch) {
+        Horizon known = noted;
+        return known.epoch() == epoch ? known.hlc() : 0;
+    }
+
+    @Override
+    public void announceWhole(long epoch, long through) {
+        loop.execute(() -> {
+            boolean isNews = epoch > said.wholeEpoch() || (epoch == said.wholeEpoch() && through > said.whole());
+            if (through != 0 && isNews) {
+                said = new Settled(said.closed(), through, epoch, 0);
+            }
+        });
+    }
+
+    // ---- copies of data directories
+
+    public Horizon horizon() {
+        return horizon;
+    }
+
+    /** Takes over the horizon of another member. Not for a copy that has yet to catch up. */
+    public void heardOf(Horizon other) {
+        horizon = horizon.max(other);
+    }
+
+    /** No life of this directory has announced more, unless the directory is an old copy. For any thread. */
+    public long keptWhole() {
+        return store.kept(KEPT_WHOLE);
+    }
+
+    /** Notes that this copy holds nothing any more that a horizon outdates. Blocks on the disk. */
+    public void keepCleanedFor(Horizon outdating) throws IOException {
+        store.keep(Map.of(KEPT_WHOLE, Math.max(keptWhole(), outdating.hlc())));
+    }
+
     // ---- the ring
 
     /** Another ring has been adopted. */
     public void ringChanged(Ring adopted) {
         Ring before = ring;
         long[][] keepersBefore = keepers;
-        int[][] indexesNow = keeperIndexes(adopted);
-        long[][] keepersNow = keepers(adopted, indexesNow);
+        long[][] keepersNow = keepers(adopted, keeperIndexes(adopted));
         int partitions = keepersNow.length;
         long[] whole = new long[partitions];
         long[] settled = new long[partitions];
@@ -178,7 +231,6 @@ public final class Settlement implements Books {
         }
         ring = adopted;
         keepers = keepersNow;
-        keeperIndexes = indexesNow;
         closedByAll = new ClosedByAll(adopted.epoch(), 0);
         times.byPartition(new SettledTimes.ByPartition(whole, settled));
         whenSettled.run();
@@ -240,6 +292,7 @@ public final class Settlement implements Books {
         }
         close();
         hear();
+        keepProgress();
         loop.schedule(this::tick, Math.max(1, Math.min(PERIOD_MILLIS, graceMillis / 2)));
     }
 
@@ -294,14 +347,32 @@ public final class Settlement implements Books {
         if (stopped || now == null || now.epoch() != epoch) {
             return;
         }
-        if (said.wholeEpoch() == epoch && Long.compareUnsigned(through, said.whole()) <= 0) {
+        if (compared.epoch() == epoch && through <= compared.hlc()) {
             return;
         }
-        said = new Settled(said.closed(), through, epoch, 0);
+        compared = new Horizon(through, epoch);
+        keepProgress();
         SettledTimes.ByPartition known = times.byPartition();
         long[] whole = known.whole().clone();
         raise(now, whole, through);
         times.byPartition(new SettledTimes.ByPartition(whole, known.settled()));
+    }
+
+    private void keepProgress() {
+        Horizon whole = compared;
+        Horizon reached = horizon;
+        if (keeping || (whole.equals(noted) && reached.equals(keptHorizon))) {
+            return;
+        }
+        Map<Long, Long> numbers = Map.of(
+                KEPT_WHOLE, Math.max(keptWhole(), whole.hlc()),
+                KEPT_HORIZON, reached.hlc(),
+                KEPT_HORIZON_EPOCH, reached.epoch());
+        keep(numbers, () -> {
+            noted = whole;
+            keptHorizon = reached;
+            hear();
+        });
     }
 
     /** Keeps numbers on the disk, then goes on; when that fails it does not, and the next time is another try. */
@@ -310,12 +381,18 @@ public final class Settlement implements Books {
             keeping = false;
             if (isKept && !stopped) {
                 kept.run();
+                keepProgress();
             }
         });
     }
 
     private boolean tryKeep(Map<Long, Long> numbers) {
         try {
+            if (numbers.containsKey(KEPT_HORIZON)) {
+                // A horizon also says that this node holds what the other members have sent before.
+                long ignored = store.append();
+                store.awaitDurable();
+            }
             store.keep(numbers);
             return true;
         } catch (IOException e) {
@@ -333,17 +410,23 @@ public final class Settlement implements Books {
         }
         Heard heard = heard(now);
         closedByAll = new ClosedByAll(now.epoch(), heard.closedByAll);
+        long least = heard.wholeByAll;
+        if (heard.allNote && least != 0) {
+            Horizon reached = new Horizon(least, now.epoch());
+            heardOf(reached);
+            if (reached.isAfter(keptHorizon)) {
+                return;
+            }
+        }
         SettledTimes.ByPartition known = times.byPartition();
         long[] settled = null;
         for (int partition = 0; partition < keepers.length; partition++) {
-            long least = SettledTimes.earliest(
-                    Arrays.stream(keeperIndexes[partition]).mapToLong(member -> heard.wholeOf[member]));
             if (isHandedOver(now, partition)) {
                 // Whoever is given it must come to have all that hides what it may have: nothing more of that is
                 // forgotten meanwhile.
                 continue;
             }
-            if (least != -1 && Long.compareUnsigned(least, known.settled()[partition]) > 0) {
+            if (Long.compareUnsigned(least, known.settled()[partition]) > 0) {
                 settled = settled == null ? known.settled().clone() : settled;
                 settled[partition] = least;
             }
@@ -370,14 +453,17 @@ public final class Settlement implements Books {
         List<Member> members = now.topology().members();
         long[] wholeOf = new long[members.size()];
         long[] closedOf = new long[members.size()];
+        boolean allNote = true;
         for (MemberState state : states.get()) {
             int index = now.topology().indexOf(state.id());
             if (index >= 0) {
                 Settled told = state.id() == selfId ? said : state.report().settled();
                 closedOf[index] = told.closed();
+                allNote &= state.report().load().protocolVersion() >= ProtocolVersion.HORIZONS;
                 wholeOf[index] = told.wholeEpoch() == now.epoch() ? told.whole() : 0;
             }
         }
-        return new Heard(SettledTimes.earliest(Arrays.stream(closedOf)), wholeOf);
+        return new Heard(
+                SettledTimes.earliest(Arrays.stream(closedOf)), SettledTimes.earliest(Arrays.stream(wholeOf)), allNote);
     }
 }

@@ -2,6 +2,10 @@ package io.ringtail.simulation.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.simulation.CollectionCommands;
 import io.ringtail.simulation.Entrance;
@@ -11,10 +15,6 @@ import io.ringtail.simulation.Program;
 import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedWorld;
-import io.ringtail.cluster.flaw.Flaw;
-import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.cluster.topology.Keyspace;
-import io.ringtail.engine.io.SimulatedFileSystem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +37,7 @@ final class FormedCluster implements AutoCloseable {
     private final List<NodeFactory.Setup> setups = new ArrayList<>();
     private final int keys;
     private final Program program;
+    private boolean hurries;
     private final Mending mending;
     private final Set<Flaw> flaws;
     private final List<Keyspace> keyspaces;
@@ -80,6 +81,12 @@ final class FormedCluster implements AutoCloseable {
         make(nodes.size() + 1, clockAheadMillis).start();
     }
 
+    /** From now on time passes only until the answers have come, and not for three seconds. */
+    FormedCluster hurrying() {
+        hurries = true;
+        return this;
+    }
+
     void runFor(long seconds) {
         world.runUntil(world.nowNanos() + seconds * SECOND_NANOS);
     }
@@ -95,9 +102,18 @@ final class FormedCluster implements AutoCloseable {
             Outcome outcome = new Outcome(answers, reply -> meaning.apply(key, reply));
             entrance.loop().execute(() -> entrance.ask(level, List.of(request.apply(key)), outcome));
         }
-        runFor(3);
+        for (int step = 0; step < 60 && !(hurries && answers.size() == keys); step++) {
+            world.runUntil(world.nowNanos() + SECOND_NANOS / 20);
+        }
         assertThat(answers).hasSize(keys);
         return answers;
+    }
+
+    /** Sends a command for every key, which stands in for {@code %s}; the replies as text. */
+    List<String> askAll(int through, String command) {
+        return askAll(
+                through, ConsistencyLevel.QUORUM, key -> List.of(command.replace("%s", key).split(" ")),
+                (_, reply) -> reply instanceof Reply.Int number ? "" + number.value() : "OK");
     }
 
     void writeAll(ConsistencyLevel level) {

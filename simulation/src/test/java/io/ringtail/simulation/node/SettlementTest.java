@@ -137,6 +137,11 @@ class SettlementTest {
         cluster.runFor(5);
         cluster.deleteAll(0, ConsistencyLevel.QUORUM);
         cluster.runFor(30);
+        // A replica that is still whole would refuse the old sets.
+        cluster.crash(0);
+        cluster.crash(1);
+        cluster.restart(0);
+        cluster.restart(1);
         cluster.restart(2);
         cluster.runFor(30);
         return alive(cluster);
