@@ -8,7 +8,9 @@ import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.Delegates;
+import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -36,11 +38,13 @@ public final class WorkerPool {
     private final Services services;
     private final ThreadPoolExecutor threads;
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
-    private final ThreadLocal<Worker> worker;
+
+    /** Weak, because the thread of a simulation outlives the pool, and must not keep the node from being collected. */
+    private final ThreadLocal<WeakReference<Worker>> worker;
 
     public WorkerPool(Services services, ThreadPoolExecutor threads) {
         this.services = services;
-        this.worker = ThreadLocal.withInitial(this::newWorker);
+        this.worker = ThreadLocal.withInitial(() -> new WeakReference<>(newWorker()));
         this.threads = threads;
     }
 
@@ -81,7 +85,7 @@ public final class WorkerPool {
 
     private void run(Job job, ReplyWriter reply, Executor loop, Delegates.WorkerListener listener) {
         try {
-            Worker here = worker.get();
+            Worker here = Objects.requireNonNull(worker.get().get());
             here.dispatcher().startClock();
             JobState admitted = here.dispatcher().admit(job, reply);
             JobState state = admitted == JobState.READY ? here.dispatcher().run(job, reply) : admitted;
