@@ -147,6 +147,10 @@ public final class StoreBackups {
     }
 
     private synchronized @Nullable List<Item> listLogFrom(long position) throws IOException {
+        if (context.log().commitLog().writtenDataVersion() < directory.dataVersion()) {
+            // A backup has no manifest. So it needs a segment that keeps older programs from restoring it.
+            markEnd(0);
+        }
         writes.append();
         context.log().commitLog().sync();
         LogPosition from = LogPosition.of(position);

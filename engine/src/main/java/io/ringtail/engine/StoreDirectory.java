@@ -67,6 +67,7 @@ final class StoreDirectory implements Closeable {
     private volatile boolean isAllSynced;
 
     private volatile boolean mayHaveForgotten;
+    private volatile int dataVersion;
     private volatile @Nullable IOException beginFailure;
 
     private StoreDirectory(
@@ -78,6 +79,7 @@ final class StoreDirectory implements Closeable {
         files.createDirectories(tables());
         files.createDirectories(log());
         this.manifest = openManifest(randoms);
+        this.dataVersion = manifest.state().dataVersion();
         this.nextFileId = new AtomicLong(manifest.state().nextFileId());
         this.place = files.place(path);
         this.mount = files.mount(path);
@@ -104,6 +106,7 @@ final class StoreDirectory implements Closeable {
      */
     static StoreDirectory open(FileSystem files, Path path, LongSupplier randoms, boolean isAllSynced)
             throws IOException {
+        Manifest.refuseNewer(files, path);
         files.createDirectories(path);
         Closeable lock = files.lock(path);
         try {
@@ -168,7 +171,8 @@ final class StoreDirectory implements Closeable {
     }
 
     private ManifestState ofThisRun(ManifestState state) {
-        return state.withAttribute(ATTRIBUTE_INCARNATION, incarnation)
+        return state.withDataVersion(dataVersion)
+                .withAttribute(ATTRIBUTE_INCARNATION, incarnation)
                 .withAttribute(ATTRIBUTE_CLEAN, 0)
                 .withAttribute(ATTRIBUTE_PLACE, place)
                 .withAttribute(ATTRIBUTE_MOUNT, mount)
@@ -178,6 +182,20 @@ final class StoreDirectory implements Closeable {
 
     boolean mayBeOldCopy() {
         return beganAsCopy && mayHaveForgotten;
+    }
+
+    int dataVersion() {
+        return dataVersion;
+    }
+
+    /** Blocks on the disk. If the manifest cannot be written, {@link #beginFailure} says so until it has been. */
+    synchronized void dataVersion(int version) {
+        dataVersion = version;
+        try {
+            manifest.install(ofThisRun(manifest.state()));
+        } catch (IOException e) {
+            beginFailure = e;
+        }
     }
 
     boolean mayHaveForgotten() {

@@ -4,6 +4,7 @@ import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.commitlog.CommitLogDump;
 import io.ringtail.engine.commitlog.CommitLogOptions;
 import io.ringtail.engine.commitlog.CommitLogReplay;
+import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.io.DiskFullException;
 import io.ringtail.engine.memtable.MemtableWriter;
 import io.ringtail.engine.record.Key;
@@ -116,7 +117,7 @@ final class StoreRecovery {
 
     void apply(DeltaReplay deltas) throws IOException {
         try (deltas) {
-            for (Key key : deltas.apply(residents)) {
+            for (Key key : deltas.apply(residents, this::markBeforeWriteBack)) {
                 String what = "the last changes of the key " + CommitLogDump.printable(key) + " in database "
                         + key.database() + " are left out, because an earlier change or a page of it is lost";
                 context.listener().backgroundFailure("replay of the commit log", new IOException(what));
@@ -134,6 +135,7 @@ final class StoreRecovery {
                 CommitLogOptions.of(directory.state().storeId(), options.threads())
                         .withPolicy(options.syncPolicy())
                         .withSegmentSize(options.logSegmentBytes())
+                        .withDataVersion(directory.dataVersion())
                         .withDurableUntil(directory.logDurableUntil())
                         .withSources(
                                 options.sources().nanos(), options.sources().randoms()),
@@ -186,6 +188,26 @@ final class StoreRecovery {
                             e);
                 }
             }
+        }
+    }
+
+    /** Only a single node logs deltas. Its trees get this program's formats now, even if the start then fails. */
+    private void markBeforeWriteBack() {
+        if (directory.dataVersion() < DataVersion.LATEST) {
+            markDataVersion(DataVersion.LATEST);
+        }
+    }
+
+    /** See {@link DataGuard#mark}. */
+    void markDataVersion(int version) {
+        directory.dataVersion(version);
+        try {
+            context.log().commitLog().dataVersion(version);
+        } catch (IOException e) {
+            context.listener().backgroundFailure("removal of an unused segment, which is left to the next start", e);
+        }
+        if (directory.beginFailure() != null) {
+            tellFullDisk();
         }
     }
 

@@ -122,6 +122,18 @@ class RestoredMomentsTest {
         }
     }
 
+    @Test
+    void nodeThatHasLostPowerDoesNotStandInForOneThatIsDown() {
+        try (Run run = new Run(1, Scene.THREE_NODES, Set.of())) {
+            var _ = run.insist("SET key value");
+            run.cluster.suffer(new Fault(0, Fault.Kind.CRASH, 0, 0, 60_000 * MILLI, 0));
+            run.cluster.suffer(new Fault(0, Fault.Kind.POWER_LOSS, 1, 1, MILLI, 0));
+            run.passUntil(() -> run.cluster.serving().size() == 2);
+
+            assertThatThrownBy(run.backups::take).hasMessageContaining("catching up");
+        }
+    }
+
     private static final class Run implements AutoCloseable {
         private final Scene scene;
         private final SimulatedWorld world;

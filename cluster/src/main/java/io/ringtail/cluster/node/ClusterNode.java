@@ -100,6 +100,8 @@ public final class ClusterNode implements RingView {
     /** What stands for a ring until there is one: this node alone, which {@link #isMember} says it is not. */
     private final Ring none;
 
+    private final Turnover turnover = new Turnover();
+
     public ClusterNode(NodeOptions options, Place place) {
         this.options = options;
         this.place = place;
@@ -180,6 +182,7 @@ public final class ClusterNode implements RingView {
         place.store().tombstoneRule(ring.hasOnly(selfId) ? TombstoneRule.ALONE : upkeep.times);
         versions.followVersions();
         catalog.ringChanged();
+        turnover.follow(ring.topology(), place.store(), place.storeListener());
     }
 
     /**
@@ -323,6 +326,11 @@ public final class ClusterNode implements RingView {
     /** Whether this node is a member of a cluster, including a cluster of one. */
     public boolean isMember() {
         return standing.isMember();
+    }
+
+    /** Whether this node runs on a copy that may still hold what was deleted since. */
+    public boolean isQuarantined() {
+        return upkeep.copyCheck.isQuarantined();
     }
 
     /** Whether the ring has no other node than this one. That is also so before the node has been let in. */

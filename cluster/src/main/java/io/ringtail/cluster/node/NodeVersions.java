@@ -23,8 +23,6 @@ final class NodeVersions {
 
     private boolean stopped;
 
-    private final Turnover turnover = new Turnover();
-
     NodeVersions(ClusterNode node, ClusterNode.Place place, Gossiper gossiper, Calls calls) {
         this.node = node;
         this.place = place;
@@ -61,9 +59,6 @@ final class NodeVersions {
         Topology topology = node.ring().topology();
         if (stopped || topology.indexOf(selfId) < 0) {
             return;
-        }
-        if (node.isMember()) {
-            turnover.follow(topology, place.store(), place.storeListener());
         }
         if (topology.hasOnly(selfId)) {
             clusterVersion.ofOnlyMember(node.isMember() && !place.store().isEmpty());

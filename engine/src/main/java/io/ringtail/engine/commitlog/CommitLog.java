@@ -279,7 +279,23 @@ public final class CommitLog implements Closeable {
         }
     }
 
+    /** Gives all further frames a {@link io.ringtail.engine.io.DataVersion}. Blocks on the disk. */
+    public void dataVersion(int version) throws IOException {
+        appendLock.lock();
+        try {
+            segments.dataVersion(version);
+        } finally {
+            appendLock.unlock();
+        }
+        segments.prepareSegment();
+    }
+
     // ---- what others may know
+
+    /** That of the last frame since the log was opened. */
+    public int writtenDataVersion() {
+        return segments.writtenDataVersion();
+    }
 
     /** End of what has been written to files. */
     public long appendedPosition() {

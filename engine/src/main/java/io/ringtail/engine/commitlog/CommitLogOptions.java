@@ -1,5 +1,6 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.io.DataVersion;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param salts unpredictable numbers, one a segment
  * @param durableUntil the log is known to have been durable up to here when it was last open: a start that finds less
  * has met damage
+ * @param dataVersion at the start; {@link CommitLog#dataVersion} changes it
  */
 public record CommitLogOptions(
         long storeId,
@@ -29,7 +31,8 @@ public record CommitLogOptions(
         @Nullable ThreadFactory threads,
         LongSupplier nanoClock,
         LongSupplier salts,
-        LogPosition durableUntil) {
+        LogPosition durableUntil,
+        int dataVersion) {
     public static final long MIN_SEGMENT_SIZE = 4 << 10;
     public static final long MAX_SEGMENT_SIZE = 1L << 30;
     public static final long DEFAULT_SEGMENT_SIZE = 64L << 20;
@@ -42,6 +45,21 @@ public record CommitLogOptions(
         if (syncInterval.isNegative() || retryInterval.isNegative()) {
             throw new IllegalArgumentException("negative interval: " + syncInterval + ", " + retryInterval);
         }
+    }
+
+    /** Without a {@link DataVersion}. */
+    public CommitLogOptions(
+            long storeId,
+            SyncPolicy policy,
+            long segmentSize,
+            Duration syncInterval,
+            Duration retryInterval,
+            @Nullable ThreadFactory threads,
+            LongSupplier nanoClock,
+            LongSupplier salts,
+            LogPosition durableUntil) {
+        this(storeId, policy, segmentSize, syncInterval, retryInterval, threads, nanoClock, salts, durableUntil,
+                DataVersion.UNMARKED);
     }
 
     /** The defaults: every second, segments of 64 MiB. */
@@ -60,28 +78,38 @@ public record CommitLogOptions(
 
     public CommitLogOptions withPolicy(SyncPolicy newPolicy) {
         return new CommitLogOptions(
-                storeId, newPolicy, segmentSize, syncInterval, retryInterval, threads, nanoClock, salts, durableUntil);
+                storeId, newPolicy, segmentSize, syncInterval, retryInterval, threads, nanoClock, salts,
+                durableUntil, dataVersion);
     }
 
     public CommitLogOptions withSegmentSize(long bytes) {
         return new CommitLogOptions(
-                storeId, policy, bytes, syncInterval, retryInterval, threads, nanoClock, salts, durableUntil);
+                storeId, policy, bytes, syncInterval, retryInterval, threads, nanoClock, salts,
+                durableUntil, dataVersion);
     }
 
     public CommitLogOptions withIntervals(Duration newSyncInterval, Duration newRetryInterval) {
         return new CommitLogOptions(
                 storeId, policy, segmentSize, newSyncInterval, newRetryInterval, threads, nanoClock, salts,
-                durableUntil);
+                durableUntil, dataVersion);
     }
 
     /** With a clock and random numbers of the caller's, as a simulation needs. */
     public CommitLogOptions withSources(LongSupplier newNanoClock, LongSupplier newSalts) {
         return new CommitLogOptions(
-                storeId, policy, segmentSize, syncInterval, retryInterval, threads, newNanoClock, newSalts, durableUntil);
+                storeId, policy, segmentSize, syncInterval, retryInterval, threads, newNanoClock, newSalts,
+                durableUntil, dataVersion);
     }
 
     public CommitLogOptions withDurableUntil(LogPosition position) {
         return new CommitLogOptions(
-                storeId, policy, segmentSize, syncInterval, retryInterval, threads, nanoClock, salts, position);
+                storeId, policy, segmentSize, syncInterval, retryInterval, threads, nanoClock, salts, position,
+                dataVersion);
+    }
+
+    public CommitLogOptions withDataVersion(int version) {
+        return new CommitLogOptions(
+                storeId, policy, segmentSize, syncInterval, retryInterval, threads, nanoClock, salts,
+                durableUntil, version);
     }
 }

@@ -1,6 +1,7 @@
 package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.record.Key;
@@ -318,7 +319,10 @@ public final class CommitLogRepair {
                 now.seal();
             }
             long capacity = Math.max(CommitLogOptions.DEFAULT_SEGMENT_SIZE, SegmentWriter.capacityFor(frameSize));
-            now = SegmentWriter.create(fileSystem, directory, storeId, ++lastId, salts.nextLong(), capacity, capacity);
+            // The manifest keeps older programs out, and the store ends each backup with a segment of its own.
+            SegmentWriter.Start start =
+                    new SegmentWriter.Start(storeId, ++lastId, salts.nextLong(), DataVersion.UNMARKED);
+            now = SegmentWriter.create(fileSystem, directory, start, capacity, capacity);
             writer = now;
         }
         return now;

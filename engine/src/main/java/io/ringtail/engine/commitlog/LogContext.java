@@ -9,8 +9,9 @@ import java.nio.file.Path;
  */
 record LogContext(FileSystem files, Path directory, CommitLogOptions options, CommitLogListener listener) {
     /** See {@link SegmentWriter#create}. */
-    SegmentWriter createSegment(long id, long leastBytes, long wantedBytes) throws IOException {
+    SegmentWriter createSegment(long id, int dataVersion, long leastBytes, long wantedBytes) throws IOException {
         long salt = options.salts().getAsLong();
-        return SegmentWriter.create(files, directory, options.storeId(), id, salt, leastBytes, wantedBytes);
+        SegmentWriter.Start start = new SegmentWriter.Start(options.storeId(), id, salt, dataVersion);
+        return SegmentWriter.create(files, directory, start, leastBytes, wantedBytes);
     }
 }

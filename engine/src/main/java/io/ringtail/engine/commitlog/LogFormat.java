@@ -1,6 +1,7 @@
 package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.Checksums;
+import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.io.FileHeader;
 import io.ringtail.engine.record.Key;
 import java.lang.invoke.MethodHandles;
@@ -117,10 +118,11 @@ final class LogFormat {
     }
 
     /** Everything of a segment before its first frame. */
-    static byte[] segmentStart(long storeId, long segmentId, long salt) {
+    static byte[] segmentStart(long storeId, long segmentId, long salt, int dataVersion) {
+        int version = DataVersion.inHeader(dataVersion, VERSION);
         byte[] start = new byte[FRAMES_OFFSET];
         System.arraycopy(
-                FileHeader.encode(FILE_TYPE, VERSION, storeId, segmentId), 0, start, 0, FileHeader.SIZE);
+                FileHeader.encode(FILE_TYPE, version, storeId, segmentId), 0, start, 0, FileHeader.SIZE);
         LONG.set(start, SALT_OFFSET, salt);
         INT.set(start, SALT_CRC_OFFSET, saltCrc(start));
         return start;

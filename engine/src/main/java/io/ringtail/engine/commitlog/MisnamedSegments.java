@@ -1,6 +1,7 @@
 package io.ringtail.engine.commitlog;
 
 import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class MisnamedSegments {
         }
         long id = ++found.lastId;
         long capacity = reader.fileSize() + LogFormat.LINK_SIZE;
-        SegmentWriter copy = log.createSegment(id, capacity, capacity);
+        SegmentWriter copy = log.createSegment(id, DataVersion.UNMARKED, capacity, capacity);
         try (FrameBuffer frame = new FrameBuffer()) {
             Tee tee = new Tee(frame, target);
             do {

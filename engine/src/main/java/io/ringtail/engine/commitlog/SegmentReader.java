@@ -8,6 +8,7 @@ import static io.ringtail.engine.commitlog.LogFormat.LONG;
 
 import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
 import io.ringtail.engine.io.FileSystem;
@@ -80,7 +81,7 @@ final class SegmentReader implements Closeable {
         try {
             long size = file.size();
             byte[] start = read(file, 0, (int) Math.min(FRAMES_OFFSET, size));
-            FileHeader header = FileHeader.parse(start, path).require(LogFormat.FILE_TYPE, LogFormat.VERSION, path);
+            FileHeader header = FileHeader.parse(start, path).require(LogFormat.FILE_TYPE, DataVersion.LATEST, path);
             if (header.fileId() != segmentId) {
                 throw new CorruptionException(path, 0, "header says this is segment " + header.fileId());
             }
@@ -102,7 +103,7 @@ final class SegmentReader implements Closeable {
     static long segmentIdIn(FileSystem fileSystem, Path path) throws IOException {
         try (ReadableFile file = fileSystem.open(path)) {
             return FileHeader.parse(read(file, 0, (int) Math.min(FileHeader.SIZE, file.size())), path)
-                    .require(LogFormat.FILE_TYPE, LogFormat.VERSION, path)
+                    .require(LogFormat.FILE_TYPE, DataVersion.LATEST, path)
                     .fileId();
         }
     }

@@ -28,6 +28,7 @@ final class SegmentWriter {
     private final Path path;
     private final long id;
     private final long salt;
+    private final int dataVersion;
     private final WritableFile file;
     private final CRC32C frameCrcs = new CRC32C();
     private final byte[] frameCrc = new byte[4];
@@ -40,10 +41,14 @@ final class SegmentWriter {
     private boolean hasFrames;
     private boolean endIsDirty;
 
-    private SegmentWriter(Path path, long id, long salt, WritableFile file, long capacity) {
+    /** What the first bytes of a segment say. */
+    record Start(long storeId, long id, long salt, int dataVersion) {}
+
+    private SegmentWriter(Path path, Start start, WritableFile file, long capacity) {
         this.path = path;
-        this.id = id;
-        this.salt = salt;
+        this.id = start.id;
+        this.salt = start.salt;
+        this.dataVersion = start.dataVersion;
         this.file = file;
         this.capacity = capacity;
     }
@@ -52,17 +57,16 @@ final class SegmentWriter {
      * Makes a durable, empty segment with room for {@code wanted} bytes, or on a full disk perhaps for only
      * {@code least}. Leaves nothing behind when that fails.
      */
-    static SegmentWriter create(
-            FileSystem fileSystem, Path directory, long storeId, long id, long salt, long least, long wanted)
+    static SegmentWriter create(FileSystem fileSystem, Path directory, Start start, long least, long wanted)
             throws IOException {
-        Path path = LogFormat.segmentFile(directory, id);
+        Path path = LogFormat.segmentFile(directory, start.id);
         WritableFile file = fileSystem.create(path);
         try {
             long capacity = file.reserveBetween(least, wanted);
-            file.write(ByteBuffer.wrap(LogFormat.segmentStart(storeId, id, salt)));
+            file.write(ByteBuffer.wrap(LogFormat.segmentStart(start.storeId, start.id, start.salt, start.dataVersion)));
             file.sync();
             fileSystem.syncDirectory(directory);
-            return new SegmentWriter(path, id, salt, file, capacity);
+            return new SegmentWriter(path, start, file, capacity);
         } catch (IOException | RuntimeException e) {
             try {
                 file.close();
@@ -76,6 +80,10 @@ final class SegmentWriter {
 
     Path path() {
         return path;
+    }
+
+    int dataVersion() {
+        return dataVersion;
     }
 
     long id() {

@@ -1,5 +1,6 @@
 package io.ringtail.engine.commitlog;
 
+import io.ringtail.engine.io.DataVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,7 +64,11 @@ final class Segments {
 
     private volatile boolean stopping;
 
+    /** Of the next frame. Written under the append lock and the create lock. */
+    private int dataVersion;
+
     Segments(LogContext log, RecoveredLog found) {
+        dataVersion = log.options().dataVersion();
         this.log = log;
         sealed = found.segments;
         lastId = found.lastId;
@@ -137,14 +142,15 @@ final class Segments {
 
     boolean hasRoom() {
         synchronized (stateLock) {
-            return prepared != null || (current != null && !current.isNearlyFull());
+            return prepared != null
+                    || (current != null && current.dataVersion() == dataVersion && !current.isNearlyFull());
         }
     }
 
     /** The segment the next frame goes to; a new one when it does not fit. Called with the append lock held. */
     private SegmentWriter segmentFor(int frameSize) throws IOException {
         SegmentWriter segment = current;
-        if (segment != null && segment.hasRoomFor(frameSize)) {
+        if (segment != null && segment.dataVersion() == dataVersion && segment.hasRoomFor(frameSize)) {
             return segment;
         }
         if (segment != null && !segment.hasFrames()) {
@@ -181,7 +187,34 @@ final class Segments {
         long wanted = Math.max(neededBytes, log.options().segmentSize());
         // An id is used once, even when making the segment fails.
         long id = ++lastId;
-        return log.createSegment(id, least, wanted);
+        return log.createSegment(id, dataVersion, least, wanted);
+    }
+
+    /** Has the next frame begin a segment of a data version. Called with the append lock held. */
+    void dataVersion(int version) throws IOException {
+        createLock.lock();
+        try {
+            SegmentWriter unused = version == dataVersion ? null : prepared;
+            dataVersion = version;
+            if (unused != null) {
+                synchronized (stateLock) {
+                    prepared = null;
+                }
+                unused.close();
+                log.files().delete(unused.path());
+                // No frame has ever named its id.
+                lastId = unused.id() - 1;
+            }
+        } finally {
+            createLock.unlock();
+        }
+    }
+
+    /** The data version of the segment that this run has written to last. */
+    int writtenDataVersion() {
+        synchronized (stateLock) {
+            return current == null ? DataVersion.UNMARKED : current.dataVersion();
+        }
     }
 
     /** Makes the next segment ahead of time; that it fails is told, and no failure as long as the current one lasts. */

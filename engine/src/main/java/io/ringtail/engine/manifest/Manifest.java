@@ -6,7 +6,9 @@ import io.ringtail.engine.io.ReadableFile;
 import io.ringtail.engine.io.WritableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,27 @@ public final class Manifest {
         Manifest manifest = new Manifest(files, directory, newest, ManifestFile.decode(read(files, path), path, newest));
         manifest.deleteOthers();
         return Optional.of(manifest);
+    }
+
+    /**
+     * Changes nothing, and leaves damage to whoever opens the manifest.
+     *
+     * @throws CorruptionException if a directory has a manifest of a newer program
+     */
+    public static void refuseNewer(FileSystem files, Path directory) throws IOException {
+        for (Path file : files.exists(directory) ? files.list(directory) : List.<Path>of()) {
+            try {
+                if (number(file) >= 0) {
+                    var _ = ManifestFile.decode(read(files, file), file, number(file));
+                }
+            } catch (NoSuchFileException replacedByRunningStore) {
+                return;
+            } catch (CorruptionException e) {
+                if (e.isNewerFormat()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Makes the first manifest of a new store durable. */

@@ -2,6 +2,7 @@ package io.ringtail.engine.manifest;
 
 import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
 import java.nio.BufferUnderflowException;
@@ -35,7 +36,8 @@ final class ManifestFile {
         int size = FileHeader.SIZE + 24 + 12 + 8 * state.tables().size() + 12 * state.clearFloors().size()
                 + 16 * state.attributes().size() + FileFooter.SIZE;
         ByteBuffer out = ByteBuffer.allocate(size);
-        out.put(FileHeader.encode(FILE_TYPE, VERSION, state.storeId(), number));
+        int version = DataVersion.inHeader(state.dataVersion(), VERSION);
+        out.put(FileHeader.encode(FILE_TYPE, version, state.storeId(), number));
         out.putLong(state.nextFileId()).putLong(state.logSegment()).putLong(state.logOffset());
         out.putInt(state.tables().size());
         for (long table : state.tables()) {
@@ -55,7 +57,7 @@ final class ManifestFile {
 
     /** Reads and verifies a whole manifest; {@code number} is what the file's name says. */
     static ManifestState decode(byte[] bytes, Path path, long number) throws CorruptionException {
-        FileHeader header = FileHeader.parse(bytes, path).require(FILE_TYPE, VERSION, path);
+        FileHeader header = FileHeader.parse(bytes, path).require(FILE_TYPE, DataVersion.LATEST, path);
         int end = bytes.length - FileFooter.SIZE;
         FileFooter footer = FileFooter.parse(
                 end < FileHeader.SIZE ? new byte[0] : Arrays.copyOfRange(bytes, end, bytes.length), path, bytes.length);

@@ -1,5 +1,6 @@
 package io.ringtail.engine.manifest;
 
+import io.ringtail.engine.io.DataVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -32,6 +33,9 @@ public record ManifestState(
 
     /** The attribute with the position up to which the commit log is known to have been durable. */
     public static final long ATTRIBUTE_LOG_END = 6;
+
+    /** The attribute with the {@link DataVersion}, which the header of the file repeats. */
+    private static final long ATTRIBUTE_DATA_VERSION = 11;
 
     public ManifestState {
         tables = Collections.unmodifiableSortedSet(new TreeSet<>(tables));
@@ -78,6 +82,14 @@ public record ManifestState(
         TreeMap<Integer, Long> changed = new TreeMap<>(clearFloors);
         changed.merge(database, hlc, (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
         return new ManifestState(storeId, nextFileId, logSegment, logOffset, tables, changed, attributes);
+    }
+
+    public int dataVersion() {
+        return attributes.getOrDefault(ATTRIBUTE_DATA_VERSION, (long) DataVersion.UNMARKED).intValue();
+    }
+
+    public ManifestState withDataVersion(int version) {
+        return version == dataVersion() ? this : withAttribute(ATTRIBUTE_DATA_VERSION, version);
     }
 
     public ManifestState withAttribute(long name, long value) {

@@ -121,9 +121,10 @@ public final class DeltaReplay implements AutoCloseable {
     /**
      * Makes the changes that no header has, and writes them back.
      *
+     * @param beforeWriteBack runs before each tree is written, without a lock
      * @return the keys whose last changes are left out, because the log has lost a delta before them
      */
-    public List<Key> apply(Residents all) {
+    public List<Key> apply(Residents all, Runnable beforeWriteBack) {
         List<Key> damaged = new ArrayList<>();
         Record header = new Record();
         for (Map.Entry<ByteBuffer, Pending> entry : pending.entrySet()) {
@@ -148,6 +149,9 @@ public final class DeltaReplay implements AutoCloseable {
                 residents.unlock();
             }
             if (kept != null) {
+                if (kept.isDirty()) {
+                    beforeWriteBack.run();
+                }
                 evict(residents, kept);
             }
         }

@@ -38,6 +38,7 @@ public final class OfflineStore {
         if (!files.exists(directory) || files.list(directory).stream().noneMatch(OfflineStore::isManifest)) {
             throw new IOException(directory + " is no data directory: it has no manifest");
         }
+        Manifest.refuseNewer(files, directory);
     }
 
     static boolean isManifest(Path file) {

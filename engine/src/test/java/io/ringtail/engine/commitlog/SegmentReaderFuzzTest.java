@@ -3,6 +3,7 @@ package io.ringtail.engine.commitlog;
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.ringtail.engine.io.CorruptionException;
+import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -51,7 +52,7 @@ class SegmentReaderFuzzTest {
     }
 
     private static byte[] withStart(long segmentId, byte[] rest) {
-        byte[] start = LogFormat.segmentStart(7, segmentId, SALT);
+        byte[] start = LogFormat.segmentStart(7, segmentId, SALT, DataVersion.UNMARKED);
         byte[] segment = Arrays.copyOf(start, start.length + rest.length);
         System.arraycopy(rest, 0, segment, start.length, rest.length);
         return segment;

@@ -18,6 +18,7 @@ import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.node.NodeOptions;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.register.TopologyFile;
+import io.ringtail.engine.DataGuard;
 import io.ringtail.engine.DiskReserve;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreOptions;
@@ -50,6 +51,7 @@ import io.ringtail.server.security.Security;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -129,8 +131,10 @@ public final class ClusterDataSource implements DataSource {
                 Settings.LOG_ARCHIVE_BYTES_MAX,
                 settings -> store.backups().archiveBytesMax(settings.number(Settings.LOG_ARCHIVE_BYTES_MAX)));
         load = new LoadReport(options.directory());
+        // Released programs open the hints first, so those have to stop them before they change anything.
         versionFile = new VersionFile(
-                NodeFile.clusterVersion(options.fileSystem(), options.directory(), store.nodeId()));
+                NodeFile.clusterVersion(options.fileSystem(), options.directory(), store.nodeId()),
+                List.of(hints.store(), store));
         functions = NodeFile.functions(options.fileSystem(), options.directory(), store.nodeId());
         users = NodeFile.users(options.fileSystem(), options.directory(), store.nodeId());
         peers = NodeFile.peers(options.fileSystem(), options.directory(), store.nodeId());
@@ -220,6 +224,7 @@ public final class ClusterDataSource implements DataSource {
         StoreEvents events = new StoreEvents();
         letNeighboursGoFirst(configuration, process, asked);
         try {
+            DataGuard.refuseNewer(asked.fileSystem(), directory);
             StoreOptions options = DiskReserve.keptBy(asked);
             // The hints first: they need next to nothing, and on a full disk what the store has to flush may take the
             // rest.

@@ -50,6 +50,7 @@ final class MembershipEvents implements MembershipListener {
 
     @Override
     public void joined(Topology topology) {
+        versionFile.guardStores(topology);
         network.clusterId(topology.clusterId());
         LOG.info("member of {}", describe(topology));
         ConfiguredEviction.tell(configured, topology.keyspaces().getFirst().eviction());
@@ -67,6 +68,7 @@ final class MembershipEvents implements MembershipListener {
 
     @Override
     public void epochBegan(Topology topology) {
+        versionFile.guardStores(topology);
         firstChange.epochBegan(topology);
         troubles.isOver(TOPOLOGY_FILE);
         LOG.info("now in {}", describe(topology));
@@ -93,6 +95,7 @@ final class MembershipEvents implements MembershipListener {
 
     @Override
     public void seceded(Topology own) {
+        versionFile.guardStores(own);
         network.clusterId(own.clusterId());
         network.closeIncoming();
         LOG.warn("recovered: this node is a new cluster of its own, and refuses the members of the old one");

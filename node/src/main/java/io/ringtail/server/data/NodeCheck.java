@@ -2,6 +2,7 @@ package io.ringtail.server.data;
 
 import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.register.TopologyFile;
+import io.ringtail.engine.DataGuard;
 import io.ringtail.engine.io.FileHeader;
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.io.LocalFileSystem;
@@ -62,12 +63,15 @@ public final class NodeCheck {
         if (!StoreCheck.hasStore(files, directory)) {
             throw new IOException(directory + " is no data directory: it has no manifest");
         }
+        DataGuard.refuseNewer(files, directory);
         try (Closeable _ = files.lock(directory)) {
             nodeId = StoreCheck.run(files, directory, report);
             report.read(this::readHints);
             read(TopologyFile.NAME, id -> new TopologyFile(files, directory, id).load());
             read("bootstrap", id -> new TopologyFile(files, directory, id).bootstrapAcceptor());
-            read("cluster-version", id -> new VersionFile(NodeFile.clusterVersion(files, directory, id)).load());
+            read(
+                    "cluster-version",
+                    id -> new VersionFile(NodeFile.clusterVersion(files, directory, id), List.of()).load());
             read("users", id -> NodeFile.users(files, directory, id).read());
             read("peers", id -> NodeFile.peers(files, directory, id).read());
             read("functions", id -> NodeFile.functions(files, directory, id).read());

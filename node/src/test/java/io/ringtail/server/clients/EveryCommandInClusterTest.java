@@ -537,6 +537,7 @@ class EveryCommandInClusterTest {
             RT.BACKUP LOG 0 0
             RT.BACKUP MARK 1
             RT.BACKUP TURNOVER
+            RT.BACKUP AMNESIA
             RT.BACKUP PATH LOG 1
             RT.BACKUP READ LOG 1 0 8
             RT.BACKUP SAVED 1

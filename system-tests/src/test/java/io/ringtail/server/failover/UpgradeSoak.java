@@ -7,6 +7,7 @@ import io.ringtail.server.local.FreePorts;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,9 @@ final class UpgradeSoak {
             goOn(load);
             startThisProgram(node);
             awaitWhole(NODES);
+            if (node == 0 && readsThisLog(checkout)) {
+                stepBackAndForth(checkout, load);
+            }
             finish(load, "node " + node + " is upgraded");
         }
 
@@ -90,6 +94,32 @@ final class UpgradeSoak {
                 ledgers.forEach(ledger -> ledger.check(client));
             }
         }
+        assertRefusedBy(checkout);
+    }
+
+    /** The programs before 0.3.0 call themselves 0.1.0, and have older formats of the log. */
+    private static boolean readsThisLog(Path checkout) throws IOException {
+        return !Files.readString(checkout.resolve("pom.xml")).contains("<version>0.1.0-SNAPSHOT");
+    }
+
+    /** The other members still run the released program. */
+    private void stepBackAndForth(Path checkout, List<Ledger> load) throws IOException {
+        goOn(load);
+        assertThat(servers[0].terminate()).isZero();
+        servers[0] = ServerProcess.launchFrom(checkout, ports[0], data(0), options(0));
+        awaitWhole(NODES);
+        goOn(load);
+        assertThat(servers[0].terminate()).isZero();
+        startThisProgram(0);
+        awaitWhole(NODES);
+    }
+
+    private void assertRefusedBy(Path checkout) throws IOException {
+        assertThat(servers[0].terminate()).isZero();
+        servers[0] = ServerProcess.launchFrom(checkout, ports[0], data(0), options(0));
+        await("a refusal")
+                .atMost(Patience.LIMIT)
+                .untilAsserted(() -> assertThat(servers[0].output()).anyMatch(line -> line.contains("of RMAN")));
     }
 
     private List<Ledger> startLoad(IntStream nodes, Ledger.Program program) {

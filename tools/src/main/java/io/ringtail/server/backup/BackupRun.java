@@ -98,13 +98,17 @@ public final class BackupRun {
     private SourceCluster connect() throws IOException {
         SourceCluster cluster = new SourceCluster(
                 network, Stream.concat(found.stream(), given.stream()).distinct().toList(), choices.onlyFirst);
-        if (newest != null && newest.topology().clusterId() != cluster.topology.clusterId()) {
+        try {
+            if (newest != null && newest.topology().clusterId() != cluster.topology.clusterId()) {
+                throw new IOException(place + " has backups of another cluster: use a new place");
+            }
+            if (!choices.onlyFirst && !cluster.isWhole()) {
+                throw new IOException(
+                        "too few nodes answer for a whole backup: " + String.join("; ", cluster.failures));
+            }
+        } catch (IOException e) {
             cluster.close();
-            throw new IOException(place + " has backups of another cluster: use a new place");
-        }
-        if (!choices.onlyFirst && !SourceCluster.haveAllWrites(cluster.nodes.keySet(), cluster.topology)) {
-            cluster.close();
-            throw new IOException("too few nodes answer for a whole backup: " + String.join("; ", cluster.failures));
+            throw e;
         }
         found = cluster.endpoints;
         return cluster;

@@ -1,5 +1,7 @@
 package io.ringtail.server.backup;
 
+import io.ringtail.cluster.hint.HintStore;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.RegisterState;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.ring.Ring;
@@ -8,6 +10,7 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Recount;
 import io.ringtail.cluster.topology.Replication;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.engine.DataGuard;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -15,6 +18,7 @@ import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.server.command.backup.Backup;
 import io.ringtail.server.command.backup.BackupFile;
 import io.ringtail.server.data.NodeFile;
+import io.ringtail.server.data.VersionFile;
 import io.ringtail.server.security.WithheldSecret;
 import java.io.Closeable;
 import java.io.IOException;
@@ -87,6 +91,8 @@ public final class Restore implements Closeable {
         for (int i = 0; i < members.size(); i++) {
             names.add(places.isEmpty() ? Path.of("") : Path.of("node-" + (i + 1), "data"));
             Store store = open(made.resolve(names.get(i)));
+            // An older program opens the hints first, and would make them before it refuses the data.
+            var _ = open(made.resolve(names.get(i)).resolve(HintStore.DIRECTORY));
             Member at = members.get(i);
             members.set(i, new Member(
                     store.nodeId(), at.host(), at.nodePort(), at.clientPort(), 1, at.rack(), at.datacenter()));
@@ -101,6 +107,7 @@ public final class Restore implements Closeable {
             new TopologyFile(BackupDirectory.FILES, directory, id).save(RegisterState.after(topology));
             NodeFile.functions(BackupDirectory.FILES, directory, id).write(state.functions());
             NodeFile.users(BackupDirectory.FILES, directory, id).write(state.users());
+            VersionFile.write(BackupDirectory.FILES, directory, id, topology.clusterId());
             commands.prepare(directory);
         }
         while (!stores.isEmpty()) {
@@ -127,6 +134,7 @@ public final class Restore implements Closeable {
 
     private Store open(Path directory) throws IOException {
         stores.add(Store.open(options(directory), StoreListener.NONE));
+        DataGuard.mark(List.of(stores.getLast()), ProtocolVersion.NEWEST);
         return stores.getLast();
     }
 

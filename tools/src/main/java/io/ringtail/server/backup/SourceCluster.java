@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -82,6 +83,24 @@ final class SourceCluster implements Closeable {
             node.close();
         }
         return null;
+    }
+
+    /** Whether these nodes have every acknowledged write that any member still has. */
+    boolean isWhole() throws IOException {
+        if (topology.members().stream().allMatch(member -> nodes.containsKey(member.id()))) {
+            return true;
+        }
+        Set<Long> remembering = new HashSet<>();
+        for (SourceNode node : nodes.values()) {
+            if (!node.hasAmnesia()) {
+                remembering.add(node.id);
+            }
+        }
+        boolean isWhole = haveAllWrites(remembering, topology);
+        if (!isWhole && remembering.size() < nodes.size()) {
+            failures.add("a node is still catching up after a power cut, or on a copy of its data");
+        }
+        return isWhole;
     }
 
     /** Whether a member that a topology lacks may have come and gone since. */

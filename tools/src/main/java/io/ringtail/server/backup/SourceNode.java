@@ -98,6 +98,10 @@ final class SourceNode implements Closeable {
         return callIfKnown(COMMAND, "TURNOVER") instanceof Reply.Int epoch ? epoch.value() : 0;
     }
 
+    boolean hasAmnesia() throws IOException {
+        return callIfKnown(COMMAND, "AMNESIA") instanceof Reply.Int partitions && partitions.value() > 0;
+    }
+
     /** A copy with all that the log has by now; null if the node no longer has what follows the copy. */
     @Nullable NodeCopy withLog(NodeCopy copy, long momentMillis) throws IOException {
         Reply reply = call(COMMAND, "LOG", copy.logEnd(), momentMillis);

@@ -59,6 +59,7 @@ public final class BackupCommands {
         all.add("log", 4, all::log, "Syncs the log and lists its segments.", "position moment");
         all.add("mark", 3, BackupCommands::mark, "Marks the end of a backup's records in the log.", "moment");
         all.add("turnover", 2, BackupCommands::turnover, "Tells the last join that a departure has followed.", "");
+        all.add("amnesia", 2, all::amnesia, "Tells how many partitions may lack acknowledged writes here.", "");
         all.add("path", 4, BackupCommands::path, "Tells where a file is.", "TABLE|LOG id");
         all.add("read", 6, BackupCommands::read, "Reads a part of a file.", "TABLE|LOG id offset size");
         all.add("saved", 3, all::saved, "Notes the last moment of a complete backup.", "moment");
@@ -85,6 +86,9 @@ public final class BackupCommands {
 
     private void state(Call call, Store store) throws IOException {
         ClusterNode node = NodeIds.member(services);
+        if (node.isQuarantined()) {
+            throw new IOException("this node runs on a copy that may hold deleted keys");
+        }
         // A table may have the first records of an entry. The hybrid clock has seen the time of that whole entry.
         long hlc = Math.max(node.clock().nowHlc(), store.maxHlc());
         long millis = Math.max(node.clock().nowMillis(), HybridLogicalClock.millis(hlc));
@@ -133,6 +137,10 @@ public final class BackupCommands {
 
     private static void turnover(Call call, Store store) {
         call.reply().integer(Turnover.epochOf(store));
+    }
+
+    private void amnesia(Call call, Store store) {
+        call.reply().integer(NodeIds.member(services).partitionsCatchingUp());
     }
 
     private void saved(Call call, Store store) throws IOException {
