@@ -2,7 +2,9 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.hint.HintBatch;
 import io.ringtail.cluster.hint.HintSender;
+import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
@@ -10,6 +12,7 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,9 +48,17 @@ final class HintWrites implements HintSender {
 
     @Override
     public boolean send(long target, HintBatch batch, Consumer<Boolean> acknowledged) {
-        // What a member refuses for a time too far ahead stays refused: it is not worth another try.
-        sender.send(ReplicaSender.Verdict.ANY, acknowledged, lot -> send(target, batch, lot));
+        // A member with a slow clock refuses records for the time being. Only an owed hint is worth another try.
+        ReplicaSender.Verdict verdict =
+                batch.hasOwed() ? body -> !isRefusedForClock(body, batch) : ReplicaSender.Verdict.ANY;
+        sender.send(verdict, acknowledged, lot -> send(target, batch, lot));
         return true;
+    }
+
+    private static boolean isRefusedForClock(MessageReader answer, HintBatch batch) {
+        ReplicaFormat.Hider[] hiders = ReplicaFormat.readHiders(answer, batch.count());
+        return hiders != null
+                && Arrays.stream(hiders).anyMatch(each -> each != null && each.hlc() == ReplicaFormat.REFUSED_FOR_CLOCK);
     }
 
     /** On the sender's event loop. */

@@ -127,7 +127,8 @@ final class ReplicaSender {
 
         @Override
         public void replied(long memberId, MessageType type, MessageReader body) {
-            answered(ReplyStatus.of(body.readByte()) == ReplyStatus.DONE && verdict.isGood(body));
+            answered(ReplyStatus.of(body.readByte()) == ReplyStatus.DONE
+                    && (type == MessageType.CLEAR_REPLY || verdict.isGood(body)));
         }
 
         @Override

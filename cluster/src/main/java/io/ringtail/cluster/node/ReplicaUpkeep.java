@@ -22,6 +22,7 @@ import io.ringtail.cluster.sync.EqualStamps;
 import io.ringtail.cluster.sync.SlotSync;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transfer.Cleanup;
 import io.ringtail.cluster.transfer.Rebalancer;
@@ -66,6 +67,9 @@ final class ReplicaUpkeep {
     final Rebalancer rebalancer;
     private @Nullable SlotSync slotSync;
 
+    /** Whether this node may be removed at any moment, because it has said that it keeps no hints. */
+    private volatile boolean isAboutToGo;
+
     ReplicaUpkeep(
             ClusterNode node,
             ClusterNode.Place place,
@@ -88,6 +92,7 @@ final class ReplicaUpkeep {
         copyCheck = new CopyCheck(node, place, calls);
         times = new SettledTimes(options.maxDriftMillis(), options.flaws());
         place.hints().ageOnlyWhile(() -> clock.refusal() == null);
+        place.hints().oweWhile(this::isSloppy, () -> node.ring().topology().hasSloppyKeyspace());
         ReplicaSender sender = new ReplicaSender(
                 this::firstLoop, place.loop(), clock, options.quorums().writeTimeoutMillis());
         HintWrites hintWrites = new HintWrites(selfId, sender, node, this::keepHere);
@@ -147,6 +152,7 @@ final class ReplicaUpkeep {
     }
 
     void ringChanged(Ring ring) {
+        isAboutToGo = ring.topology().transition().isLeaving(selfId) && !Placement.ownsAny(ring.topology(), selfId);
         antiEntropy.ringChanged(ring);
         hintDelivery.members(
                 ring.topology().members().stream().mapToLong(Member::id).toArray());
@@ -286,6 +292,12 @@ final class ReplicaUpkeep {
         return syncLog();
     }
 
+    private boolean isSloppy(Key key) {
+        return node.ring()
+                .keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize())
+                .sloppy();
+    }
+
     private boolean keeps(Key key) {
         Ring now = node.ring();
         Keyspace keyspace = now.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
@@ -309,7 +321,8 @@ final class ReplicaUpkeep {
         return new HintSink() {
             @Override
             public boolean add(long targetId, Key key, Record record) {
-                return place.hints().add(targetId, key, record);
+                // No write may count on a hint whose holder is about to go.
+                return place.hints().add(targetId, key, record) && !(isAboutToGo && isSloppy(key));
             }
 
             @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.quorum.QuorumWorld.Result;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
@@ -345,7 +346,8 @@ class DatacenterLevelsTest {
     }
 
     private WalkPlan.Stretch plan(long self, ConsistencyLevel level) {
-        return WalkPlan.of(world.node(1).ring, self, 0, -1, level, new WalkPlan.Candidates() {
+        Ring ring = world.node(1).ring;
+        return WalkPlan.of(ring, ring.topology().keyspaces(), self, 0, -1, level, new WalkPlan.Candidates() {
             @Override
             public boolean isReachable(long memberId) {
                 return true;

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.membership;
 
 import io.ringtail.cluster.register.TopologyProposer;
+import io.ringtail.cluster.topology.LastReplicas;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.PartitionAssignment;
 import io.ringtail.cluster.topology.Placement;
@@ -56,6 +57,9 @@ final class AskedChange implements TopologyProposer.Change {
             }
             if (next.epoch() != now.epoch() + 1 || next.clusterId() != now.clusterId() || Placement.differs(now, next)) {
                 throw new IllegalArgumentException("the change would move data, or is not one to the next epoch");
+            }
+            if (!forced) {
+                LastReplicas.check(now, next);
             }
             if (!mayMove && hidesData(now, next)) {
                 return understood.apply(now, Recount.planned(now, next));

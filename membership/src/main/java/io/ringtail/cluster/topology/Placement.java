@@ -112,9 +112,20 @@ public final class Placement {
                     Map<String, Integer> nextReplicas = after.computeIfAbsent(next, each -> replicas(to, each));
                     // A number that stays a number does not care where they are.
                     return old.isPerDatacenter() || next.isPerDatacenter()
-                            ? !oldReplicas.equals(nextReplicas)
+                            ? !oldReplicas.equals(nextReplicas) || changesRing(from, old, to, next)
                             : !List.copyOf(oldReplicas.values()).equals(List.copyOf(nextReplicas.values()));
                 });
+    }
+
+    /** Whether keys go from the ring of all members to a data center's ring with other owners, or back. */
+    private static boolean changesRing(Topology from, Replication old, Topology to, Replication next) {
+        if (old.isPerDatacenter() == next.isPerDatacenter()) {
+            return false;
+        }
+        Topology topology = old.isPerDatacenter() ? from : to;
+        return (old.isPerDatacenter() ? old : next).shares().stream()
+                .map(share -> topology.datacenterRing(share.datacenter()))
+                .anyMatch(ring -> ring != null && ring.ownerCount() > 0 && !isRingOfAll(ring, topology));
     }
 
     /** How many replicas there really are, by data center; under the empty name those that may be anywhere. */

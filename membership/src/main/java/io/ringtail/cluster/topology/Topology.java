@@ -239,6 +239,11 @@ public final class Topology {
         return members.size() == 1 && members.getFirst().id() == memberId;
     }
 
+    /** Whether hints may be all that is left of acknowledged writes. */
+    public boolean hasSloppyKeyspace() {
+        return keyspaces().stream().anyMatch(Keyspace::sloppy);
+    }
+
     /** The place of a member in {@link #members}; -1 when it is none. */
     public int indexOf(long memberId) {
         int low = 0;

@@ -22,13 +22,15 @@ public final class HintBatch {
     private long droppedBytes;
     private byte @Nullable [] last;
     private boolean end;
+    private boolean hasOwed;
     private long oldestKeptMillis = Long.MAX_VALUE;
 
     HintBatch(long target) {
         this.target = target;
     }
 
-    void add(byte[] key, byte[] value, int size) {
+    void add(byte[] key, byte[] value, int size, boolean isOwed) {
+        hasOwed |= isOwed;
         keys.add(key);
         values.add(value);
         sizes.add(size);
@@ -60,6 +62,11 @@ public final class HintBatch {
     /** Whose hints they are. */
     public long target() {
         return target;
+    }
+
+    /** Whether it has a hint that must not be given up; see {@link HintStore}. */
+    public boolean hasOwed() {
+        return hasOwed;
     }
 
     /** How many hints it has. */

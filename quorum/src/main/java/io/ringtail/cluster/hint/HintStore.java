@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * counts err towards delivering, and towards refusing a hint too early.
  *
  * <p>{@link HintOptions} has the bounds: hints beyond them are refused, and delivery drops those that are too old.
+ * But an <i>owed</i> hint may be the only way of an acknowledged write to its replicas, and stays however old it is.
  * Memory: one memtable of at most {@value #MEMTABLE_BYTES_MAX} bytes, and those that wait for their flush.
  */
 public final class HintStore implements Closeable {
@@ -58,6 +59,9 @@ public final class HintStore implements Closeable {
 
     /** Hints looked at for one batch, at most. */
     private static final int SCANNED_MAX = 10_000;
+
+    /** The actor of an owed hint, which stays owed if its keyspace changes. No node has incarnation 0. */
+    private static final long OWED_ACTOR = 1 << 16;
 
     /** What {@link #read} does with the hints it meets. */
     enum Purpose {
@@ -79,6 +83,8 @@ public final class HintStore implements Closeable {
     private final WriteLock lock;
     private final HintOptions options;
     private volatile BooleanSupplier clockIsTrusted = () -> true;
+    private volatile Predicate<Key> isRecordOwed = _ -> false;
+    private volatile BooleanSupplier isClearingOwed = () -> false;
     private final LongSupplier wallMillis;
     private final long actor;
 
@@ -237,7 +243,7 @@ public final class HintStore implements Closeable {
                 value = new byte[Math.max(size, 1024)];
             }
             missed.encode(value, 0);
-            write(target, size);
+            write(target, size, isRecordOwed.test(missedKey));
             if (value.length > SCRATCH_KEPT_BYTES) {
                 value = new byte[1024];
                 Record ignored = record.clear();
@@ -258,7 +264,7 @@ public final class HintStore implements Closeable {
             if (!hasRoomFor(target, key.size())) {
                 return refuse();
             }
-            write(target, 0);
+            write(target, 0, isClearingOwed.getAsBoolean());
             return true;
         } finally {
             lock.unlock();
@@ -306,9 +312,9 @@ public final class HintStore implements Closeable {
     }
 
     /** Writes the hint whose name is in {@code key} and whose value is in {@code value}. */
-    private void write(long target, int size) {
+    private void write(long target, int size, boolean isOwed) {
         long now = wallMillis.getAsLong();
-        writer.merge(key, record.setValue(clock.tick(now), actor, 0, value, 0, size));
+        writer.merge(key, record.setValue(clock.tick(now), isOwed ? OWED_ACTOR : actor, 0, value, 0, size));
         Tally tally = tally(target);
         tally.additions++;
         count(tally, key.size() + record.size(), millis(record));
@@ -467,6 +473,23 @@ public final class HintStore implements Closeable {
         clockIsTrusted = isTrusted;
     }
 
+    /** Says which hints are owed. Once, before the node starts. */
+    public void oweWhile(Predicate<Key> ofRecord, BooleanSupplier ofClearing) {
+        isRecordOwed = ofRecord;
+        isClearingOwed = ofClearing;
+    }
+
+    /** Programs before 0.5.0 have marked no hint, so the keyspace is asked as well. */
+    private boolean isOwed(Key hint, Record held) {
+        if (held.actor() == OWED_ACTOR) {
+            return true;
+        }
+        int missedAt = hint.userKeyOffset() + HintFormat.ORIGINAL_OFFSET;
+        return HintFormat.kind(hint.bytes(), hint.userKeyOffset()) == HintFormat.KIND_FLOOR
+                ? isClearingOwed.getAsBoolean()
+                : isRecordOwed.test(new Key().setEncoded(hint.bytes(), missedAt, hint.size() - missedAt));
+    }
+
     /** Hints that came before this are dropped, in milliseconds since 1970. */
     long oldestDeliveredMillis() {
         return clockIsTrusted.getAsBoolean() ? wallMillis.getAsLong() - options.ageMaxMillis() : Long.MIN_VALUE;
@@ -529,7 +552,8 @@ public final class HintStore implements Closeable {
                     continue;
                 }
                 HintFormat.check(encoded, hint.userKeyOffset(), encoded.length);
-                if (millis(held) < oldestMillis) {
+                boolean isOwed = isOwed(hint, held);
+                if (millis(held) < oldestMillis && !isOwed) {
                     batch.drop(encoded, size);
                     gathered += encoded.length;
                 } else if (purpose == Purpose.DELIVER) {
@@ -537,7 +561,7 @@ public final class HintStore implements Closeable {
                     Record whole = hints.record();
                     // It may have been delivered or replaced since its versions were read.
                     if (isWhole && whole.hasValue() && !whole.isTombstone()) {
-                        batch.add(encoded, whole.value(), size(hint, whole));
+                        batch.add(encoded, whole.value(), size(hint, whole), isOwed);
                         gathered += size;
                     }
                 } else {

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to ask for a stretch of keys, and how long the stretch can be: members among which every key of it, of whatever
+ * Whom to ask for a stretch of keys, and how long the stretch can be: members among which every key of it, of any wanted
  * keyspace, has as many replicas as a read of it asks. Pure, but for what it is told of others' reachability. Confined
  * to one call.
  *
@@ -50,12 +50,13 @@ final class WalkPlan {
     private final List<Long> members = new ArrayList<>();
     private final Set<Long> passedOver = new HashSet<>();
 
-    private WalkPlan(Ring ring, long selfId, @Nullable ConsistencyLevel level, Candidates candidates) {
+    private WalkPlan(
+            Ring ring, List<Keyspace> keyspaces, long selfId, @Nullable ConsistencyLevel level, Candidates candidates) {
         this.ring = ring;
         this.selfId = selfId;
         this.level = level;
         this.candidates = candidates;
-        this.fewestReplicasFirst = new ArrayList<>(ring.topology().keyspaces());
+        this.fewestReplicasFirst = new ArrayList<>(keyspaces);
         fewestReplicasFirst.sort(Comparator.comparingInt(Keyspace::replicationFactor));
     }
 
@@ -98,13 +99,15 @@ final class WalkPlan {
     }
 
     /**
+     * @param keyspaces those of the keys that are wanted
      * @param selfId who asks: what is near is where it is
      * @param throughToken where the stretch ends at the latest
      * @throws NoReplicas when too few replicas of the first partition can be reached
      */
     static Stretch of(
-            Ring ring, long selfId, long fromToken, long throughToken, @Nullable ConsistencyLevel level, Candidates candidates) {
-        WalkPlan plan = new WalkPlan(ring, selfId, level, candidates);
+            Ring ring, List<Keyspace> keyspaces, long selfId, long fromToken, long throughToken,
+            @Nullable ConsistencyLevel level, Candidates candidates) {
+        WalkPlan plan = new WalkPlan(ring, keyspaces, selfId, level, candidates);
         int first = ring.topology().partitionOf(fromToken);
         int last = ring.topology().partitionOf(throughToken);
         NoReplicas failure = plan.extend(first);

@@ -8,7 +8,9 @@ import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.replica.Refusal;
 import io.ringtail.cluster.replica.ReplicaScan;
 import io.ringtail.cluster.replica.UnappliedKeys;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
@@ -139,7 +141,8 @@ final class Walks {
             }
             WalkPlan.Stretch planned;
             try {
-                planned = WalkPlan.of(node.ringView().ring(), node.selfId(), fromToken, throughToken, level, this);
+                Ring ring = node.ringView().ring();
+                planned = WalkPlan.of(ring, keyspaces(ring), node.selfId(), fromToken, throughToken, level, this);
             } catch (QuorumException.NoReplicas e) {
                 end(null, (timedOut ? e.asTimeout() : e.getMessage()) + (reason == null ? "" : ": " + reason));
                 return;
@@ -170,6 +173,16 @@ final class Walks {
             if (now == round) {
                 lookWhetherDone();
             }
+        }
+
+        /** A walk within one token, behind a key, is over the elements of that key. Other keyspaces do not matter. */
+        private List<Keyspace> keyspaces(Ring ring) {
+            byte[] after = wanted.after();
+            if (wanted.fromToken() != wanted.throughToken() || after.length == 0) {
+                return ring.topology().keyspaces();
+            }
+            Key key = new Key().setEncoded(after, 0, after.length);
+            return List.of(ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize()));
         }
 
         private void ask(long memberId, long epoch, ReplicaScan.Request request) {

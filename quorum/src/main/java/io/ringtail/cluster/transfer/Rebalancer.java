@@ -108,6 +108,7 @@ public final class Rebalancer {
     /** What members have told in this epoch. */
     private final Map<Long, TransferStatus> told = new TreeMap<>();
 
+    private final Leavers leavers = new Leavers();
     private boolean stopped;
     private boolean proposing;
     private @Nullable TransitionGoal goal;
@@ -133,6 +134,11 @@ public final class Rebalancer {
         stopped = true;
     }
 
+    /** Lets a leaving member go with its hints if it is down. Safe for concurrent use. */
+    public void giveUp(long memberId) {
+        loop.execute(() -> leavers.giveUp(memberId));
+    }
+
     /** How long the epoch in force has lasted, as of about now. Safe for concurrent use. */
     public long secondsUnderWay() {
         return TimeUnit.NANOSECONDS.toSeconds(loop.nanoTime() - epochBeganNanos);
@@ -155,7 +161,13 @@ public final class Rebalancer {
             askAtNanos = now;
             told.clear();
         }
+        leavers.follow(topology);
         if (!acts(topology)) {
+            // The acting member does not know what an operator has told this one.
+            boolean mayRemove = !proposing && !topology.transition().isMoving() && !topology.transition().paused();
+            if (mayRemove && leavers.isAnyGivenUp(cluster.liveness()) && withoutThoseGone(topology) instanceof Topology next) {
+                propose(topology, next);
+            }
             return;
         }
         if (now - askAtNanos >= 0) {
@@ -333,7 +345,8 @@ public final class Rebalancer {
      */
     private @Nullable Topology withoutThoseGone(Topology topology) {
         List<Member> left = new ArrayList<>(topology.members());
-        left.removeIf(member -> isReadyToGo(topology, member.id()) && (cluster.liveness().isDown(member.id()) || keepsNoHints(member.id())));
+        left.removeIf(member -> isReadyToGo(topology, member.id())
+                && (leavers.isDead(member.id(), topology, cluster.liveness()) || keepsNoHints(member.id())));
         return left.size() == topology.members().size() || left.isEmpty()
                 ? null
                 : topology.next(left, PartitionAssignment.carryOver(topology, left), topology.keyspaces());

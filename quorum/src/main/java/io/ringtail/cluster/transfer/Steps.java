@@ -4,11 +4,13 @@ import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.LastReplicas;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.topology.TransitionGoal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -22,8 +24,11 @@ final class Steps {
      */
     static List<Transition.Move> next(TransitionGoal to, LongPredicate isDown, Predicate<Topology> isUnderstood) {
         Topology topology = to.topology();
+        Set<String> needed = LastReplicas.neededDatacenters(topology);
         // A member that is down receives nothing, and everybody would wait for it.
-        List<Transition.Move> all = to.allMoves(memberId -> !isDown.test(memberId));
+        List<Transition.Move> all = to.allMoves(memberId -> !isDown.test(memberId)).stream()
+                .filter(move -> move.newOwner() != 0 || !needed.contains(move.ring()))
+                .toList();
         boolean isAtOnce = all.size() <= Transition.MAX_MOVES_OF_REPLACEMENT
                 && topology.transition().departures().stream()
                         .anyMatch(each -> each.successor() != 0 || isDown.test(each.memberId()))

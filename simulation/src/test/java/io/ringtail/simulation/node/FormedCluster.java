@@ -3,8 +3,11 @@ package io.ringtail.simulation.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.membership.ChangeOutcome;
+import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.simulation.CollectionCommands;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Production nodes that have become one cluster in a simulated world, without faults but those that a test makes, and
@@ -85,6 +89,22 @@ final class FormedCluster implements AutoCloseable {
     FormedCluster hurrying() {
         hurries = true;
         return this;
+    }
+
+    ClusterNode node(int index) {
+        return ((RunningNode) nodes.get(index)).node();
+    }
+
+    /** Changes the topology through the first node. */
+    ChangeOutcome change(UnaryOperator<Topology> change) {
+        return change(change, false);
+    }
+
+    ChangeOutcome change(UnaryOperator<Topology> change, boolean isForced) {
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        node(0).membership().propose(change, isForced, outcomes::add);
+        runFor(1);
+        return outcomes.getFirst();
     }
 
     void runFor(long seconds) {

@@ -13,6 +13,7 @@ import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.membership.Seed;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.transfer.TransferStatus;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.server.command.Call;
@@ -380,6 +381,12 @@ public final class ClusterCommands {
         }
         if (!cluster.node().isMember() || cluster.node().ring().topology().indexOf(id) < 0) {
             throw unknownNode(call);
+        }
+        if (cluster.node().ring().topology().hasSloppyKeyspace()) {
+            Map<Long, TransferStatus> statuses = cluster.onControlLoop(cluster.node().rebalancer()::survey);
+            if (statuses.get(id) instanceof TransferStatus status && status.hintsWaiting() > 0) {
+                throw new CommandException("ERR the node holds hints of writes: RT.REMOVE lets it deliver them first");
+            }
         }
         ClusterChanges.decide(cluster, answer -> cluster.node().membership().forget(id, answer));
         call.reply().ok();

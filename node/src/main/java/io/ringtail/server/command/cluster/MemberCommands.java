@@ -74,7 +74,12 @@ public final class MemberCommands {
     }
 
     private void remove(Call call) {
-        change(call, departure(call, 2, NodeIds.parse(call.text(1))));
+        long memberId = NodeIds.parse(call.text(1));
+        change(call, departure(call, 2, memberId));
+        ClusterNode node = NodeIds.cluster(services).node();
+        if (node.liveness().isDown(memberId) || node.liveness().isSuspected(memberId)) {
+            node.rebalancer().giveUp(memberId);
+        }
     }
 
     private void replace(Call call) {
