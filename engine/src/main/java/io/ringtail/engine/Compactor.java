@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -343,10 +344,13 @@ final class Compactor {
             result = ended.get();
             installer.installOutputs(result.outputs(), tables -> {
                 if (wanted.get() != discarded) {
-                    throw new IOException("what was to be dropped is kept after all");
+                    throw new CancellationException();
                 }
                 installer.installCompaction(inputs, tables);
             });
+        } catch (CancellationException e) {
+            // The ranges have changed meanwhile. The inputs stay, and the next task goes by the new ranges.
+            return true;
         } finally {
             counts.isRunning = false;
         }

@@ -6,6 +6,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MergingCursor;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.Remains;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
@@ -192,6 +193,7 @@ public final class StoreSession implements AutoCloseable {
             return lookup;
         }
         view.floors.apply(key.database(), into);
+        Remains.drop(into);
         return into.isEmpty() ? Lookup.MISSING : Lookup.FOUND;
     }
 
@@ -699,6 +701,7 @@ public final class StoreSession implements AutoCloseable {
         public boolean next() {
             while (merged.next()) {
                 view.floors.apply(merged.key().database(), merged.record());
+                Remains.drop(merged.record());
                 if (meetsCleared || !merged.record().isEmpty()) {
                     return true;
                 }
@@ -720,6 +723,7 @@ public final class StoreSession implements AutoCloseable {
         public void readWhole() {
             merged.readWhole();
             view.floors.apply(merged.key().database(), merged.record());
+            Remains.drop(merged.record());
         }
 
         @Override

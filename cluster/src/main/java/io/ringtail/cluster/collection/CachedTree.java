@@ -270,6 +270,9 @@ final class CachedTree extends DeferredChange {
             header.detach();
         }
         isLive = header.isLive(nowMillis);
+        if (!isLive) {
+            CausalWrites.maybeBury(overlay, key, seen, header);
+        }
         return CausalWrites.tick(clock, nowMillis, header.maxHlc());
     }
 

@@ -28,6 +28,13 @@ final class CausalWrites {
         }
     }
 
+    /** Follows the read of a record that the write may bring to life. */
+    static void maybeBury(Overlay overlay, Key key, Context seen, Record state) {
+        if (overlay.commit().maybeBury(key, state)) {
+            seen.of(state);
+        }
+    }
+
     /** A new event is later than all that it may have seen. */
     static long tick(NodeClock clock, long nowMillis, long latest) {
         // The wall clock is read only if the turn's time, which may be a little old, leaves a doubt.

@@ -14,6 +14,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.Iterator;
@@ -62,6 +63,19 @@ public final class CollectionView implements ElementTracker {
     public void maybeTakeLong(Record header) {
         if (overlay.bulk.mayBeLong(header, section.nowMillis())) {
             overlay.bulk.takeLong();
+        }
+    }
+
+    /** Comes before a write with a client's context. A tree may survive that, but only with what its header has. */
+    public void writeBackTree(Key key) {
+        if (!overlay.isAlone()) {
+            return;
+        }
+        overlay.read(key, probe, ValuePart.NONE);
+        if (TreeHeader.hasSoleRoot(probe)) {
+            // On an event loop the same transaction may have changed the tree in place, which cannot be written back.
+            section.checkMayWait();
+            overlay.writeBack(key);
         }
     }
 

@@ -1,10 +1,12 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Remains;
 import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.ValuePart;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,9 @@ public final class CollectionWriter {
         knownElement = knownHeader == null ? null : sole;
         long nowMillis = overlay.section().nowMillis();
         header = readUnlessKnown(knownHeader, key, seenOfHeader, ownHeader);
+        if (begins) {
+            CausalWrites.maybeBury(overlay, key, seenOfHeader, header);
+        }
         long beforeHlc = header.maxHlc();
         long latest = later(beforeHlc, seenOfHeader.maxHlc());
         boolean holds = mayHold || (header.isCollection() && header.causal().tellsOfElements());
@@ -208,6 +213,9 @@ public final class CollectionWriter {
             if (heldBefore > 0 && moved.ofElement(held, changes, i)) {
                 Record ignored = element.merge(moved).detach();
                 seenOfElement.merge(seenOfMoved.of(moved));
+            } else if (hasOutside && changes.type() == CollectionType.HASH && !changes.isThere(i)) {
+                // The remains of a set's member are tombstones, which change nothing. Those of a field may have counts.
+                CausalWrites.maybeBury(overlay, elementKey, seenOfElement, element);
             }
             changeElement(hlc, changes, i);
             boolean isCrowded = element.isCausal() && element.causal().actorCount() > Record.MAX_ACTORS;
@@ -266,6 +274,7 @@ public final class CollectionWriter {
             }
             case ADD -> {
                 Record ignored = element.increment(hlc, actor, changes.delta(index), changes.isThere(index));
+                Remains.keepSupersededSum(element, actor);
             }
         }
     }

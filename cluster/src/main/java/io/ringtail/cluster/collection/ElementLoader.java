@@ -78,6 +78,7 @@ public final class ElementLoader {
         }
         overlay.commit().checkState(key);
         CausalWrites.read(overlay, key, seen, header);
+        CausalWrites.maybeBury(overlay, key, seen, header);
         hlc = CausalWrites.tick(
                 elements.node.clock,
                 overlay.section().nowMillis(),

@@ -352,6 +352,13 @@ public final class OpenCollection {
         changes.add(name, offset, size, delta, wasFound);
     }
 
+    /** Whether {@link #add} can count an increment of the element that has just been found. */
+    public boolean hasRoomToCount(byte[] name, int offset, int size, long delta) {
+        long actor = elements.node.store.actor();
+        return held.hasRoomToCount(name, offset, size, actor, delta)
+                && (!hasOutside || element.hasRoomToCount(actor, delta));
+    }
+
     /** How many elements were put that were not there. */
     public int added() {
         return changes.added();

@@ -187,6 +187,7 @@ public final class Pointer {
             return;
         }
         CausalWrites.read(overlay, name, seen, header);
+        CausalWrites.maybeBury(overlay, name, seen, header);
         long nowMillis = data.nowMillis();
         long hlc = CausalWrites.tick(elements.node.clock, nowMillis, header.maxHlc());
         header.changeElements(hlc, elements.node.store.actor(), change.point(type, bytes), seen, replaces, nowMillis);

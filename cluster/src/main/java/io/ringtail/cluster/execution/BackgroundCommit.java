@@ -39,6 +39,11 @@ final class BackgroundCommit implements Commit {
     }
 
     @Override
+    public boolean maybeBury(Key key, Record state) {
+        return peers.leaders().at.data.maybeBury(state);
+    }
+
+    @Override
     public boolean hasReached(int version) {
         return peers.versions().isKnownToHaveReached(version);
     }

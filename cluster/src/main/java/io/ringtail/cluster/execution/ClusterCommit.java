@@ -11,10 +11,12 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.replica.UnappliedKeys;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.sloppy.RecordWrites;
 import io.ringtail.cluster.strict.BlindWrites;
 import io.ringtail.cluster.strict.BorrowedLocks;
 import io.ringtail.cluster.strict.EntryCommit;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.FreedPages;
@@ -154,6 +156,20 @@ final class ClusterCommit implements Commit {
             throw Pause.LATER.restart();
         }
         return held;
+    }
+
+    @Override
+    public boolean maybeBury(Key key, Record state) {
+        return (isAtomic() || holdsSettledWrites(key))
+                && peers.leaders().at.data.maybeBury(state);
+    }
+
+    /** A write without a leader may have read this node alone. A live key that is missing here must not be buried. */
+    private boolean holdsSettledWrites(Key key) {
+        Ring ring = context.ring();
+        Keyspace keyspace = ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        return !peers.ringView().amnesia().covers(ring, key.token(), key.token())
+                && ring.replicas(keyspace, key.token()).isBefore(ring.topology().indexOf(peers.selfId()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.ringtail.cluster.clock.AgreedClock;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.SelfReport;
@@ -157,6 +158,9 @@ public final class ClusterNode implements RingView {
         if (!ring.hasOnly(selfId)) {
             // Only a node alone has its readers wait for a spill.
             place.store().spills().finish();
+            if (!options.flaws().contains(Flaw.TREE_OUTLIVES_PARTITION)) {
+                place.store().residents().endTrees();
+            }
         }
     }
 

@@ -114,6 +114,7 @@ final class NodeStanding {
         node.clock().confirm(aheadMillis);
         clockAheadMillis = aheadMillis;
         if (standing == Standing.LET_IN) {
+            node.settlement().hear();
             standing = Standing.MEMBER;
         }
         loop.schedule(

@@ -119,8 +119,11 @@ public final class Chunks {
         }
     }
 
-    /** Follows the last change. Calls one of the two in a later turn. After a failure nothing has changed. */
-    public void upload(Runnable stored, Consumer<Failure> failed) {
+    /**
+     * Follows the last change, and returns the step that begins the upload. That calls one of the two in a later turn.
+     * After a failure nothing has changed.
+     */
+    public Runnable prepareUpload(Runnable stored, Consumer<Failure> failed) {
         seal();
         int count = staged.size() + (spill == null ? 0 : spill.chunkCount());
         Key name = Objects.requireNonNullElse(home, new Key().set(0, new byte[0]));
@@ -131,7 +134,7 @@ public final class Chunks {
         clock = at.node.store.stoppedClocks().stop(() -> HybridLogicalClock.millis(oldestHlc), false);
         ChunkRecords.Step write =
                 (index, chunk, told) -> all.write(at, index, index + 1, kind, hlc -> recordOf(chunk, hlc), told);
-        all.forEach(at, this::read, write, cause -> {
+        return () -> all.forEach(at, this::read, write, cause -> {
             if (cause == null) {
                 stored.run();
             } else {

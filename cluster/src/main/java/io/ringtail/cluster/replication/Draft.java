@@ -6,6 +6,7 @@ import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.StampSource;
+import io.ringtail.cluster.stamp.TrustedReads;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -43,6 +44,8 @@ public final class Draft {
     /** The slots that it changes. A slot may occur twice. */
     final List<StampSource> stamps = new ArrayList<>();
 
+    final TrustedReads reads = new TrustedReads();
+
     /** {@link Long#MAX_VALUE} while it has no changes. */
     long oldestHlc;
 
@@ -68,6 +71,7 @@ public final class Draft {
         isPlain = true;
         hasPatches = false;
         stamps.clear();
+        reads.clear();
         oldestHlc = Long.MAX_VALUE;
         kind = WriteKind.ADDS;
         hasHeaders = false;
@@ -129,6 +133,13 @@ public final class Draft {
     public @Nullable SlotStamp unstamped(Key key) {
         SlotStamp slot = shards.stamps.of(key);
         return !stamps.isEmpty() && stamps.getLast().slot() == slot ? null : slot;
+    }
+
+    /** Says that its commands may have read a slot from this node's store alone, unless the base is 0. */
+    public void trusted(Shard shard, int slot, long base) {
+        if (base != 0 && shards.stamp(shard.id, slot) instanceof SlotStamp stamp) {
+            reads.add(stamp, base);
+        }
     }
 
     public void stamp(StampSource source) {

@@ -4,11 +4,14 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.ProposalStamps;
+import io.ringtail.cluster.stamp.TrustedReads;
+import io.ringtail.cluster.stamp.TrustedReads.Finding;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.AbridgedNotes;
 import io.ringtail.engine.record.Stripes;
@@ -48,11 +51,20 @@ public final class Follower {
         long epoch = in.readLong();
         long proposalId = in.readLong();
         byte[] body = in.readBytes(in.remaining());
-        if (body.length > 0 && body[0] == LogEntry.APPLY_ABRIDGED) {
-            // The keys cannot be read before the bases are locked, so the leader tells their stripes.
-            long stripes = in.readLong();
-            ProposalStamps stamps = ProposalStamps.read(in, epoch, node.stamps.layout());
-            Runnable passOn = readAnswers(from, in);
+        boolean isAbridged = body.length > 0 && body[0] == LogEntry.APPLY_ABRIDGED;
+        // The keys of an abridged proposal cannot be read before the bases are locked, so the leader tells their stripes.
+        long stripes = isAbridged ? in.readLong() : 0;
+        ProposalStamps stamps = ProposalStamps.read(in, epoch, node.stamps.layout());
+        Finding reads = judgeReads(from, in);
+        Runnable passOn = readAnswers(from, in);
+        // A proposal that no replica holds can be taken back, so that its commands run again.
+        boolean mayHold = reads == Finding.OUT_OF_SYNC && body.length > 0 && LogEntry.awaitsCommit(body[0]);
+        if (reads != Finding.CONFIRMED && !mayHold && log.find(proposalId) == null) {
+            Verdict admitted = admission.admit(from.memberId(), epoch, null, 0);
+            answerProposal(from, id, admitted == Verdict.ACCEPTED ? Verdict.UNCONFIRMED : admitted, false, passOn);
+            return;
+        }
+        if (isAbridged) {
             body[0] = LogEntry.APPLY;
             node.locked(stripes, () -> {
                 Verdict verdict = acceptAbridged(from.memberId(), epoch, proposalId, body, stamps);
@@ -60,8 +72,6 @@ public final class Follower {
             });
             return;
         }
-        ProposalStamps stamps = ProposalStamps.read(in, epoch, node.stamps.layout());
-        Runnable passOn = readAnswers(from, in);
         List<LogEntry> entries = LogEntry.allOf(body);
         boolean hasPatches = body[0] == LogEntry.APPLY_PATCHES;
         body[0] = hasPatches ? LogEntry.HOLD : body[0];
@@ -70,9 +80,17 @@ public final class Follower {
             Verdict verdict = accept(from.memberId(), epoch, proposalId, body, null, entries, kind);
             if (verdict == Verdict.ACCEPTED && (hasPatches || body[0] == LogEntry.APPLY)) {
                 verdict = store(proposalId, entries, stamps, null) ? verdict : Verdict.UNSTORED;
+            } else if (verdict == Verdict.ACCEPTED && reads != Finding.CONFIRMED) {
+                verdict = Verdict.HELD_UNCONFIRMED;
             }
             answerProposal(from, id, verdict, body[0] != LogEntry.CHECK, passOn);
         });
+    }
+
+    private Finding judgeReads(ReplyPath from, MessageReader in) {
+        boolean areNamed = from.version() >= ProtocolVersion.TRUSTED_READS;
+        Finding found = areNamed ? TrustedReads.judge(in, node.stamps.layout()) : Finding.CONFIRMED;
+        return node.has(Flaw.TRUSTED_READ_UNCONFIRMED) ? Finding.CONFIRMED : found;
     }
 
     /** Returns the step that passes on the {@link AnswerAhead}s at the end of a proposal. */
@@ -148,7 +166,7 @@ public final class Follower {
         if (node.has(Flaw.REPLY_BEFORE_ACCEPTANCE)) {
             at.later(0, passOn);
         }
-        if (!verdict.isAcceptance() || !hasChanges) {
+        if ((!verdict.isAcceptance() && verdict != Verdict.HELD_UNCONFIRMED) || !hasChanges) {
             admission.send(to, MessageType.PROPOSE_REPLY, id, verdict);
             if (verdict.isAcceptance() && passOn != NO_ANSWERS) {
                 at.later(0, passOn);

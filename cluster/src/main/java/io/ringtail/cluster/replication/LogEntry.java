@@ -81,6 +81,11 @@ public final class LogEntry {
         return ofChanges(changes.toByteArray());
     }
 
+    /** Whether the mode of a message has a replica hold the proposal, and not store it yet. */
+    static boolean awaitsCommit(byte mode) {
+        return mode == HOLD || (mode > KINDS_ABOVE && mode < APPLY_PATCHES);
+    }
+
     static byte holdMode(WriteKind kind) {
         return kind == WriteKind.ADDS ? HOLD : (byte) (KINDS_ABOVE + kind.ordinal());
     }

@@ -15,6 +15,7 @@ import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.ProposalStamps;
 import io.ringtail.cluster.stamp.StampSource;
+import io.ringtail.cluster.stamp.TrustedReads;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.record.WriteKind;
@@ -64,6 +65,7 @@ final class Proposal {
 
     private final List<StampSource> stampSources = new ArrayList<>();
     private final ProposalStamps stamps;
+    private final TrustedReads reads = new TrustedReads();
 
     /** What it ends with if all goes well. */
     private Fate success = Fate.STORED;
@@ -120,6 +122,7 @@ final class Proposal {
         for (int i = 0; i < entry.stamps.size(); i++) {
             stampSources.add(entry.stamps.get(i));
         }
+        reads.addAll(entry.reads);
         parts.add(new Proposed(listener, entryCount, entry.entryCount, entry.oldestHlc != Long.MAX_VALUE));
         entryCount += entry.entryCount;
         commandCount += listener.commandCount();
@@ -195,6 +198,8 @@ final class Proposal {
         /** Of a quick proposal that is committed: later answers count there. */
         private @Nullable OwnCopies copies;
 
+        private @Nullable DoubtedReads doubts;
+
         /** The body with its headers as differences, until it is sent; null if there is no such form. */
         private byte @Nullable [] abridged;
 
@@ -247,7 +252,7 @@ final class Proposal {
                         writtenSize = form == written ? writtenSize : write(form).size();
                         written = form;
                         at.message.truncate(writtenSize);
-                        send(member, answers.appendTo(appendStamps(member, at.message), member, shared));
+                        send(member, answers.appendTo(appendStamps(member, at.message, reads), member, shared));
                     }
                 }
             } catch (OutOfMemoryError e) {
@@ -273,9 +278,12 @@ final class Proposal {
             return memberId != 0 && at.speaksWith(memberId) ? memberId : 0;
         }
 
-        private MessageWriter appendStamps(long memberId, MessageWriter message) {
+        private MessageWriter appendStamps(long memberId, MessageWriter message, TrustedReads toConfirm) {
             if (at.calls.version(memberId) >= ProtocolVersion.STAMPS) {
                 (isQuick ? stamps : new ProposalStamps(shards.stamps)).write(message);
+            }
+            if (at.calls.version(memberId) >= ProtocolVersion.TRUSTED_READS) {
+                toConfirm.write(message);
             }
             return message;
         }
@@ -288,15 +296,15 @@ final class Proposal {
         }
 
         /**
-         * Answers {@link Verdict#NO_BASE}. A round that has ended uncommitted sends nothing more, because its proposal
-         * may have been taken back.
+         * Repeats the proposal for a member that has not taken it. A round that has ended uncommitted sends nothing
+         * more, because its proposal may have been taken back.
          */
-        private void sendWhole(long memberId) {
+        private void sendWhole(long memberId, TrustedReads toConfirm) {
             shared.abridging.lackedBase(memberId);
             holders.remove(Long.valueOf(memberId));
             if (!isOver || copies != null) {
                 try {
-                    send(memberId, appendStamps(memberId, write(body)));
+                    send(memberId, appendStamps(memberId, write(body), toConfirm));
                 } catch (OutOfMemoryError e) {
                     isWorthAnother = true;
                 }
@@ -307,6 +315,27 @@ final class Proposal {
                 }
             }
             failed(memberId, false);
+        }
+
+        private void doubted(long memberId, boolean isHeld) {
+            if (isOver) {
+                doubtDecided(memberId, isHeld, true);
+                return;
+            }
+            doubts = doubts == null ? new DoubtedReads(at, shards.ring, reads) : doubts;
+            doubts.add(memberId, wereRight -> doubtDecided(memberId, isHeld, wereRight));
+        }
+
+        private void doubtDecided(long memberId, boolean isHeld, boolean wereReadsRight) {
+            if (wereReadsRight && !isHeld) {
+                sendWhole(memberId, new TrustedReads());
+                return;
+            }
+            if (!isHeld) {
+                holders.remove(Long.valueOf(memberId));
+            }
+            count(memberId, wereReadsRight ? Verdict.ACCEPTED : Verdict.UNCONFIRMED);
+            answered(memberId, false);
         }
 
         private SecondReplica second() {
@@ -342,7 +371,11 @@ final class Proposal {
             Verdict verdict = Verdict.read(memberId, in, node.ringView);
             answers.heard(memberId, verdict.isAcceptance());
             if (verdict == Verdict.NO_BASE) {
-                sendWhole(memberId);
+                sendWhole(memberId, reads);
+                return;
+            }
+            if (verdict == Verdict.UNCONFIRMED || verdict == Verdict.HELD_UNCONFIRMED) {
+                doubted(memberId, verdict == Verdict.HELD_UNCONFIRMED);
                 return;
             }
             if (!isUnhurried(memberId)) {
@@ -404,6 +437,9 @@ final class Proposal {
             isOver = isCommitted || unanswered == 0 || (isWorthAnother && shards != node.shards());
             if (isCommitted) {
                 commit();
+                if (doubts != null) {
+                    doubts.committed();
+                }
             } else if (isOver && isWorthAnother && !at.isPast(deadlineNanos)) {
                 isQuick = false;
                 at.later(RETRY_MILLIS, () -> node.locked(stripes, new Round()::acceptHere));
@@ -533,7 +569,8 @@ final class Proposal {
         }
         String reason = refusal == null ? "too few replicas have answered" : refusal.reason;
         Failure unknown = new Failure.Unknown(reason);
-        Failure undone = refusal == Verdict.DEPOSED ? Failure.MOVED : new Failure.Refused(reason);
+        boolean runsAgain = refusal == Verdict.DEPOSED || refusal == Verdict.UNCONFIRMED;
+        Failure undone = runsAgain ? Failure.MOVED : new Failure.Refused(reason);
         node.locked(stripes, () -> {
             boolean isVoid = held == null || (holders.isEmpty() && !held.wasTold);
             leaveToNextLeader();

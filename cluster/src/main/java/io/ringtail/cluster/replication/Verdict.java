@@ -15,7 +15,13 @@ public enum Verdict {
     /** The replica lacks the base of a difference, and asks for the whole proposal. */
     NO_BASE("a replica needs the whole entry"),
     /** The replica has accepted the proposal, and could not store it: it lacks a patched value in memory. */
-    UNSTORED("");
+    UNSTORED(""),
+
+    /** The replica may hold a write that the leader has not read. */
+    UNCONFIRMED("a replica has a write that went past the leader"),
+
+    /** The same, but the replica holds the proposal, so that it can store it when others have committed it. */
+    HELD_UNCONFIRMED("a replica has a write that went past the leader");
 
     private static final Verdict[] ALL = values();
 

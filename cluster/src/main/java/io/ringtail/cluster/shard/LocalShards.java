@@ -41,6 +41,7 @@ public final class LocalShards {
     private volatile @Nullable Shards shards;
     private volatile Routes routes = new Routes(0);
     private volatile Set<Long> full = Set.of();
+    private volatile SlotRepair slotRepair = SlotRepair.NONE;
     private volatile boolean isActive;
     private volatile long refusedHlc;
 
@@ -134,6 +135,14 @@ public final class LocalShards {
 
     public Routes routes() {
         return routes;
+    }
+
+    public SlotRepair slotRepair() {
+        return slotRepair;
+    }
+
+    public void repairSlotsBy(SlotRepair repair) {
+        slotRepair = repair;
     }
 
     public boolean has(Flaw flaw) {

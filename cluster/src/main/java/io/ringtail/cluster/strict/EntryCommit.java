@@ -173,6 +173,11 @@ public final class EntryCommit implements ChangeSink {
             commitInChunks(overlay, ending, new Chunks(leaders.at, client.writeKind(), spill));
             return;
         }
+        if (isLarge && ending.hasTrusted() && !client.findings().has(Finding.BLIND)) {
+            // No entry comes before such a write, so nobody would confirm its reads. The next run asks a quorum.
+            local.stamps.layout().forEachOf(client.locks.slot(), SlotStamp::endTrust);
+            throw Pause.LATER.restart();
+        }
         if (isLarge) {
             writeDirectly(client, overlay, ending);
             return;
@@ -223,10 +228,15 @@ public final class EntryCommit implements ChangeSink {
         try {
             overlay.changes().commit(this);
             ending.chunks = all;
-            all.upload(
-                    () -> ending.propose(
-                            all.nameIn(ending.fence(leaders.proposer.lastingDraft(local.shards(), level)))),
+            Runnable upload = all.prepareUpload(
+                    () -> leaders.proposer.propose(
+                            all.nameIn(ending.fence(leaders.proposer.lastingDraft(local.shards(), level))), ending),
                     failure -> ending.ended(EntryListener.Fate.VOID, failure));
+            if (ending.hasTrusted()) {
+                leaders.proposer.propose(ending.withReads(ending.draft(null)), new ReadConfirmation(ending, upload));
+            } else {
+                upload.run();
+            }
             isUploading = true;
             overlay.noteCommitted();
             ending.takeLocks(client.locks);

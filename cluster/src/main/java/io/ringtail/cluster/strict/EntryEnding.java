@@ -35,6 +35,7 @@ final class EntryEnding implements EntryListener {
     private final int slot;
     private final @Nullable Shard shard;
     private final long term;
+    private final long currentBase;
     final @Nullable LockGrants borrowed;
     private final HeldLocks.@Nullable Publisher publication;
 
@@ -48,6 +49,7 @@ final class EntryEnding implements EntryListener {
         slot = client.locks.slot();
         shard = client.locks.shard();
         term = client.locks.term();
+        currentBase = client.locks.currentBase();
         borrowed = client.locks.borrowed();
         publication = client.locks.publisher();
     }
@@ -80,8 +82,25 @@ final class EntryEnding implements EntryListener {
         return entry;
     }
 
+    /** Whether the commands may have read this node's store alone. */
+    boolean hasTrusted() {
+        return currentBase != 0 || !passed.isEmpty();
+    }
+
+    /** Has the followers confirm such reads as they accept the entry. */
+    Draft withReads(Draft entry) {
+        for (int i = 0; i < passed.size(); i++) {
+            HeldLocks.Led lock = passed.get(i);
+            entry.trusted(lock.shard(), lock.slot(), lock.currentBase());
+        }
+        if (shard != null) {
+            entry.trusted(shard, slot, currentBase);
+        }
+        return entry;
+    }
+
     void propose(Draft entry) {
-        leaders.proposer.propose(entry, this);
+        leaders.proposer.propose(withReads(entry), this);
     }
 
     void takeLocks(HeldLocks from) {

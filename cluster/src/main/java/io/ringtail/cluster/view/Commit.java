@@ -35,6 +35,16 @@ public interface Commit extends ChangeSink {
         return null;
     }
 
+    /**
+     * Comes before a causal write. If other replicas may hold {@link io.ringtail.engine.record.Remains} of the key that
+     * the state does not know, it becomes a tombstone that hides them. Returns whether it has.
+     *
+     * @param state all that the command has read and this node holds of the key
+     */
+    default boolean maybeBury(Key key, Record state) {
+        return false;
+    }
+
     /** Whether all nodes can read a header that holds elements. Throws when they cannot read the type at all. */
     default boolean mayHoldElements(CollectionType type) {
         // A single node stores sets and hashes at any version.

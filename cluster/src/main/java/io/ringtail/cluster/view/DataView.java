@@ -304,7 +304,7 @@ public final class DataView {
         // A store has no parts of causal records. Other replicas may have sent only the versions.
         if (read.isCausal() && overlay.isAlone()) {
             overlay.commit().checkState(key);
-            siblings.begin(null);
+            siblings.begin(overlay.commit(), key);
         } else {
             readState(key);
         }
@@ -352,7 +352,7 @@ public final class DataView {
     public void delete(Key key, @Nullable Context seen) {
         readState(key);
         Key inode = seen == null && siblings.state().isPointer() ? Inodes.target(siblings.state()) : null;
-        if (inode != null && isInodeOf(key, inode)) {
+        if (inode != null && FollowedPointer.isInodeOf(overlay, key, inode)) {
             delete(inode, null);
         }
         if (inode != null) {
@@ -361,20 +361,13 @@ public final class DataView {
         writeState(key, siblings.delete(nowMillis(), seen));
     }
 
-    /** Whether an inode is there, and has not gone to another name. */
-    private boolean isInodeOf(Key name, Key inode) {
-        Record record = new Record();
-        overlay.read(Inodes.backPointerKey(inode), record, ValuePart.ALL);
-        if (!(Inodes.nameOf(record) instanceof Key owner && owner.isSame(name))) {
-            return false;
-        }
-        overlay.read(inode, record, ValuePart.ALL);
-        return record.isLive(0);
+    /** Whether a change of the number that was read is an {@link #increment}. If not, the new number is written. */
+    public boolean mayCount(Key key, Record read, long before, long after) {
+        return keepsSiblings(key) && siblings.mayCount(read, before, after);
     }
 
     /**
-     * Adds to the integer at a key that keeps siblings, so that what others add at the same time counts too. The caller
-     * has checked that the sum fits.
+     * Adds to the integer at a key that keeps siblings, so that what others add at the same time counts too.
      *
      * @param read what {@link #read} has just found of the key; used up
      */
@@ -390,7 +383,7 @@ public final class DataView {
     private void readState(Key key) {
         overlay.commit().checkState(key);
         overlay.read(key, siblings.state(), ValuePart.ALL);
-        siblings.begin(overlay.commit().heldBeside(key));
+        siblings.begin(overlay.commit(), key);
     }
 
     private void writeState(Key key, Record made) {

@@ -3,9 +3,11 @@ package io.ringtail.cluster.view;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.engine.record.ActorCounts;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Remains;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
@@ -54,9 +56,9 @@ public final class SiblingWriter {
         return state;
     }
 
-    /** @param held what this node holds beside that, which the command has not seen; null when there is no more */
-    void begin(@Nullable Record held) {
-        sawAll = held == null;
+    /** Adds what this node holds beside that, which the command has not seen. */
+    void begin(Commit commit, Key key) {
+        Record held = commit.heldBeside(key);
         if (held != null) {
             read.of(state);
             state.merge(held);
@@ -64,6 +66,7 @@ public final class SiblingWriter {
                 state.clear();
             }
         }
+        sawAll = commit.maybeBury(key, state) || held == null;
     }
 
     /** Whether what was made last has in it all that {@link #state} had: nothing of its context was pruned. */
@@ -106,10 +109,15 @@ public final class SiblingWriter {
         return checked(state.expire(tick(nowMillis, state, null), actor, expireAtMillis, nowMillis));
     }
 
+    boolean mayCount(Record counter, long before, long after) {
+        return ActorCounts.mayCount(before, after) && counter.hasRoomToCount(actor, after - before);
+    }
+
     /** Adds to what is counted in a record that has in it all that is held of the key. */
     Record increment(Record all, long nowMillis, long delta) {
         try {
-            return checked(all.increment(tick(nowMillis, all, null), actor, delta, nowMillis));
+            Remains.keepSupersededSum(all.increment(tick(nowMillis, all, null), actor, delta, nowMillis), actor);
+            return checked(all);
         } catch (IllegalArgumentException e) {
             // What has come here since the command has looked.
             throw new QuorumException("ERR value is not an integer or out of range");

@@ -16,6 +16,12 @@ public final class ActorCounts extends VersionVector {
         return isFarFromLimits(before) && isFarFromLimits(after);
     }
 
+    /** Whether an actor's share can take an increment. It may grow while the number stays small, if others subtract. */
+    static boolean fits(long share, long delta) {
+        long sum = share + delta;
+        return ((share ^ sum) & (delta ^ sum)) >= 0;
+    }
+
     private static boolean isFarFromLimits(long number) {
         return number > Long.MIN_VALUE / 2 && number < Long.MAX_VALUE / 2;
     }

@@ -666,6 +666,11 @@ public final class Causal {
         }
         Sibling written = append().set(hlc, actor, tombstone, value, offset, size);
         written.superseded.copy(seen.counts);
+        int own = overAll || seen.counts.indexOf(actor) >= 0 ? -1 : context.counts.indexOf(actor);
+        if (own >= 0 && Remains.isLongBefore(context.counts.hlc(own), hlc)) {
+            // The writer's increments stay on purpose. Without this note they would be taken for remains.
+            written.superseded.raise(actor, context.counts.hlc(own), 0);
+        }
         if (endMillis != 0) {
             written.expiries.add(endMillis, hlc, actor);
         }
@@ -838,13 +843,25 @@ public final class Causal {
         }
     }
 
+    /** Voids the collections that began before a time, and all changes before it. */
+    void endCollectionBefore(long hlc) {
+        voidThrough(hlc - 1);
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            if (!siblings[i].collection || Long.compareUnsigned(siblings[i].hlc, hlc) >= 0) {
+                keep(kept++, i);
+            }
+        }
+        truncate(kept);
+    }
+
     /**
      * Whether a member says nothing, and hides nothing, that is not void by this header, and so by every one that this
      * is merged into.
      */
     boolean voids(Causal member) {
         Context theirs = member.context;
-        if (theirs.hasFloor && !context.isThroughFloor(theirs.floorHlc, theirs.floorActor)
+        if (theirs.hasFloor && !theirs.hasHorizon() && !context.isThroughFloor(theirs.floorHlc, theirs.floorActor)
                 || member.hasExpiry && !context.isThroughFloor(member.expiryHlc, member.expiryActor)
                 || !theirs.members.isEmpty()) {
             return false;
@@ -859,9 +876,10 @@ public final class Causal {
         return true;
     }
 
+    /** Removes the counts of an element that belong to an earlier collection, whose header may have been purged. */
     void dropVoid(ActorCounts counts) {
         for (int i = counts.size() - 1; i >= 0; i--) {
-            if (cleared.covers(counts.hlc(i), counts.actor(i)) || context.isThroughFloor(counts.hlc(i), counts.actor(i))) {
+            if (voidsChange(counts.hlc(i), counts.actor(i), Long.MIN_VALUE)) {
                 counts.remove(i);
             }
         }

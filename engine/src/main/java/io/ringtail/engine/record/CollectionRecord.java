@@ -189,7 +189,11 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
      */
     public Record withoutVoidCounts(Record member) {
         if (causal && member.causal && !member.state().context.counts.isEmpty()) {
-            state().dropVoid(member.causalState().context.counts);
+            Causal element = member.causalState();
+            state().dropVoid(element.context.counts);
+            for (int i = 0; i < element.siblingCount(); i++) {
+                state().dropVoid(element.sibling(i).superseded);
+            }
             return member.settle();
         }
         return member;

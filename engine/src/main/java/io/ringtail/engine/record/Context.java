@@ -123,6 +123,11 @@ public final class Context {
         return hasFloor && hlc == floorHlc && actor == floorActor;
     }
 
+    /** Whether the floor is that of a new life, and hides only {@link Remains}. */
+    boolean hasHorizon() {
+        return hasFloor && floorActor == Remains.HORIZON_ACTOR;
+    }
+
     /** Whether there is a floor. */
     public boolean hasFloor() {
         return hasFloor;

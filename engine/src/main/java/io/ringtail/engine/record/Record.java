@@ -289,6 +289,16 @@ public final class Record extends CollectionRecord {
         return hasExpiry() && (!hasValue() || expiryHlc != hlc || expiryActor != actor);
     }
 
+    /** Whether what an actor has added to the number still fits into a sum after an increment. */
+    public boolean hasRoomToCount(long actor, long delta) {
+        long sum = causal ? state().context.counts.sumOf(actor) : 0;
+        boolean fits = !causal || state().siblingCount() > 0 || ActorCounts.fits(sum, delta);
+        for (int i = 0; causal && i < state().siblingCount(); i++) {
+            fits &= ActorCounts.fits(sum - state().sibling(i).superseded.sumOf(actor), delta);
+        }
+        return fits;
+    }
+
     /** Whether an actor has incremented the record. */
     public boolean hasCounts() {
         return incrementerCount() > 0;

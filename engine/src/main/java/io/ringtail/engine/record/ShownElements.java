@@ -230,6 +230,7 @@ public final class ShownElements extends NamedValue {
         }
         Element latest = shown.kind == Element.VALUE ? shown : null;
         long sum = shown.kind == Element.ADDEND ? shown.sum : 0;
+        int overflows = 0;
         boolean isNumber = shown.kind == Element.ADDEND;
         for (int i = first + 1; isInReach(i, shown); i++) {
             Element other = elements.get(i);
@@ -238,7 +239,8 @@ public final class ShownElements extends NamedValue {
             }
             if (other.kind == Element.ADDEND) {
                 isNumber = true;
-                sum = plus(sum, other.sum);
+                overflows += overflow(sum, other.sum);
+                sum += other.sum;
             } else if (latest == null || Record.compareVersion(other.hlc, other.actor, latest.hlc, latest.actor) > 0) {
                 latest = other;
             }
@@ -248,16 +250,29 @@ public final class ShownElements extends NamedValue {
         }
         if (isNumber && (latest == null || Decimal.isLong(valueArray, valueOffset, valueSize))) {
             long base = latest == null ? 0 : Decimal.parse(valueArray, valueOffset, valueSize);
-            int offset = Decimal.format(plus(base, sum), digits);
+            overflows += overflow(sum, base);
+            long nearest = overflows == 0 ? sum + base : overflows < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
+            int offset = Decimal.format(nearest, digits);
             value(digits, offset, digits.length - offset);
             endMillis = latest == null ? 0 : latest.endMillis;
         }
     }
 
-    /** The nearest number of 64 bits when the sum is none. */
-    private static long plus(long a, long b) {
-        long sum = a + b;
-        return ((a ^ sum) & (b ^ sum)) < 0 ? a < 0 ? Long.MIN_VALUE : Long.MAX_VALUE : sum;
+    /** Whether what an actor has added to the number at a name still fits into a sum after an increment. */
+    public boolean hasRoomToCount(byte[] name, int offset, int size, long actor, long delta) {
+        for (int i = 0; !header().isPacked() && i < header().elements().size(); i++) {
+            Element element = header().elements().get(i);
+            if (element.kind == Element.ADDEND && element.actor == actor && !ActorCounts.fits(element.sum, delta)
+                    && element.hasName(name, offset, size)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** 1 if a sum is above 64 bits, -1 if it is below, and otherwise 0. A later addend may bring it back. */
+    private static int overflow(long a, long b) {
+        return ActorCounts.fits(a, b) ? 0 : Long.signum(a);
     }
 
     private void value(Element element) {

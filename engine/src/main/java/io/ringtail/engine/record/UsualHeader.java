@@ -15,6 +15,8 @@ import static io.ringtail.engine.record.Numbers.LONG;
  *   55  siblings: 1 · the beginning of the collection, at the vector's HLC · actor 0
  *   58  elements
  * </pre>
+ *
+ * In a cluster that has settled deletions the header has a floor behind its flags, which moves the rest by 16 bytes.
  */
 final class UsualHeader {
     private static final int FLAGS = 1;
@@ -25,34 +27,46 @@ final class UsualHeader {
     private static final int CLEARED = 38;
     private static final int SIBLINGS = 55;
     private static final int ELEMENTS = 58;
+    private static final int FLOOR_SIZE = 16;
 
     private UsualHeader() {}
 
     /** Whether the record in {@code bytes[0, size)}, which this process has written, is such a header. */
     static boolean matches(byte[] bytes, int size) {
-        return size > ELEMENTS
-                && bytes[0] == CausalFormat.KIND_ELEMENTS
-                && bytes[FLAGS] == 0
-                && bytes[VECTOR] == 1
-                && bytes[COUNTS] == 0
-                && bytes[MEMBERS] == 1
-                && bytes[CLEARED] == 1
-                && bytes[SIBLINGS] == 1
-                && bytes[SIBLINGS + 1] == (CausalFormat.COLLECTION | CausalFormat.LATEST)
-                && (bytes[ELEMENTS] & ElementsFormat.PLAIN) != 0;
+        if (size <= ELEMENTS || bytes[0] != CausalFormat.KIND_ELEMENTS || (bytes[FLAGS] & ~ContextFormat.FLAG_FLOOR) != 0) {
+            return false;
+        }
+        int shift = shiftOf(bytes);
+        return size > shift + ELEMENTS
+                && bytes[shift + VECTOR] == 1
+                && bytes[shift + COUNTS] == 0
+                && bytes[shift + MEMBERS] == 1
+                && bytes[shift + CLEARED] == 1
+                && bytes[shift + SIBLINGS] == 1
+                && bytes[shift + SIBLINGS + 1] == (CausalFormat.COLLECTION | CausalFormat.LATEST)
+                && (bytes[shift + ELEMENTS] & ElementsFormat.PLAIN) != 0;
+    }
+
+    private static int shiftOf(byte[] bytes) {
+        return bytes[FLAGS] == 0 ? 0 : FLOOR_SIZE;
     }
 
     /** Decodes a header that {@link #matches}. Its elements stay packed. */
     static void decode(Causal into, byte[] bytes, int size) {
         Context context = into.clear().context;
-        long actor = (long) LONG.get(bytes, VECTOR + 1);
-        long begunHlc = hlcIn(bytes, VECTOR);
+        int shift = shiftOf(bytes);
+        if (shift != 0) {
+            context.raiseFloor((long) LONG.get(bytes, FLAGS + 1), (long) LONG.get(bytes, FLAGS + 1 + Long.BYTES));
+        }
+        long actor = (long) LONG.get(bytes, shift + VECTOR + 1);
+        long begunHlc = hlcIn(bytes, shift + VECTOR);
         context.vector.append(actor, begunHlc);
-        context.type = bytes[TYPE] & 0xFF;
-        context.members.append(actor, hlcIn(bytes, MEMBERS));
-        into.cleared.append(actor, hlcIn(bytes, CLEARED));
+        context.type = bytes[shift + TYPE] & 0xFF;
+        context.members.append(actor, hlcIn(bytes, shift + MEMBERS));
+        into.cleared.append(actor, hlcIn(bytes, shift + CLEARED));
         into.append().set(begunHlc, actor, false, bytes, 0, 0).beginCollection();
-        into.packed.set(bytes, size, TYPE, ELEMENTS, PackedCursor.varint(bytes, ELEMENTS) >>> 1);
+        int count = PackedCursor.varint(bytes, shift + ELEMENTS) >>> 1;
+        into.packed.set(bytes, size, shift + TYPE, shift + ELEMENTS, count);
     }
 
     private static long hlcIn(byte[] bytes, int vectorOffset) {

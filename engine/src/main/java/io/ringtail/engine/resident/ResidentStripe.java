@@ -70,6 +70,9 @@ final class ResidentStripe {
     /** Whether cleared residents may be left. */
     private boolean hasCleared;
 
+    /** Whether a {@link KeptTree} was added since {@link #endTrees}. */
+    private boolean hasHadTrees;
+
     private boolean hasWoken;
     private long reportedBytes;
     private volatile int shownCount;
@@ -118,6 +121,7 @@ final class ResidentStripe {
 
     void add(Resident resident) {
         table.add(resident);
+        hasHadTrees |= resident instanceof KeptTree;
         keyBytes += resident.keySize();
         shownCount = table.count();
         grown();
@@ -133,6 +137,23 @@ final class ResidentStripe {
             owned.forget(chain);
         }
         retired.add(resident);
+    }
+
+    /** See {@link Residents#endTrees}. Takes the lock. */
+    void endTrees() {
+        lock();
+        try {
+            for (int bucket = 0; hasHadTrees && bucket < table.bucketCount(); bucket++) {
+                for (Resident resident = table.firstOf(bucket); resident != null; resident = resident.next) {
+                    if (resident instanceof KeptTree tree && !tree.isDirty()) {
+                        remove(resident);
+                    }
+                }
+            }
+            hasHadTrees = false;
+        } finally {
+            unlock();
+        }
     }
 
     /** No command is using a resident. */

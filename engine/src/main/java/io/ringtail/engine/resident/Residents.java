@@ -133,6 +133,16 @@ public final class Residents implements AutoCloseable {
         }
     }
 
+    /**
+     * Ends the resident trees of a node that {@linkplain #hasPeers(boolean) has peers}. Such a tree is used without a
+     * look at its header. But the key may now move away and change elsewhere, and the node may be alone again later.
+     */
+    public void endTrees() {
+        for (ResidentStripe stripe : stripes) {
+            stripe.endTrees();
+        }
+    }
+
     /** Makes records of all changes so far. */
     public void writeBackAll() {
         for (ResidentStripe stripe : stripes) {

@@ -197,5 +197,17 @@ public enum Flaw {
     RESTORE_CUTS_BY_RECORD,
 
     /** Replicas take keys from a node that runs on an old copy, although their deletion has been settled since. */
-    OLD_COPY_BELIEVED
+    OLD_COPY_BELIEVED,
+
+    /** A key whose dead record may have been purged somewhere is written again without a floor that hides that record. */
+    LIFE_WITHOUT_FLOOR,
+
+    /** A node keeps the stamps of the slots that it has handed over, and goes on from them when the slots return. */
+    STAMP_OUTLIVES_PARTITION,
+
+    /** A node keeps the resident trees that it had while it was alone, and uses them when it is alone again. */
+    TREE_OUTLIVES_PARTITION,
+
+    /** A follower accepts what its leader has made of its own store, although the follower holds a weak write. */
+    TRUSTED_READ_UNCONFIRMED
 }

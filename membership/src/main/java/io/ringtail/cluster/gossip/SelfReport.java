@@ -110,7 +110,7 @@ public record SelfReport(
         Numbers.write(out, operationsPerSecond);
         out.writeBoolean(refusesWrites);
         load.write(out);
-        settled.write(out);
+        settled.write(out, version);
         if (version >= ProtocolVersion.CLUSTER_CLIENT_PORTS) {
             Numbers.write(out, clusterClientPort);
         }
@@ -129,7 +129,7 @@ public record SelfReport(
                 Numbers.read(in),
                 in.readBoolean(),
                 NodeLoad.read(in),
-                Settled.read(in),
+                Settled.read(in, version),
                 version >= ProtocolVersion.CLUSTER_CLIENT_PORTS ? SentinelState.readPort(in) : 0,
                 version >= ProtocolVersion.SENTINELS ? SentinelState.read(in) : SentinelState.NONE);
     }

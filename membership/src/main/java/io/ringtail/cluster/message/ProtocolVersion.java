@@ -98,6 +98,9 @@ public final class ProtocolVersion {
     /** From which on nodes recognize an old copy of a data directory, by HORIZON. */
     public static final int HORIZONS = 14;
 
+    /** From which on a proposal names the slots that were read from the leader's store alone. */
+    public static final int TRUSTED_READS = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

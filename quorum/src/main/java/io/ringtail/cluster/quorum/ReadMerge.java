@@ -2,6 +2,7 @@ package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Remains;
 
 /** The merge of the records that replicas have sent for one read. Reused; confined to the loop. */
 final class ReadMerge {
@@ -35,7 +36,7 @@ final class ReadMerge {
         if (hasRecord && merged.isCutShortBy(record)) {
             lacksValue = true;
         } else if (hasRecord) {
-            merged.merge(record).detach();
+            Remains.drop(merged.merge(record).detach());
         } else {
             hasRecord = true;
             if (record.isEmpty()) {

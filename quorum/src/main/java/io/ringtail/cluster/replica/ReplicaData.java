@@ -14,6 +14,7 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Remains;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
@@ -88,6 +89,22 @@ public final class ReplicaData implements AutoCloseable {
     /** No later tombstone can have been forgotten anywhere. */
     public long closedThrough() {
         return times.closed();
+    }
+
+    /**
+     * {@linkplain Remains#bury Buries} a record if it is empty, or if some replica may have forgotten it. All replicas
+     * have had every write up to the horizon, so no live write is that old and unknown to a reader. For any thread.
+     */
+    public boolean maybeBury(Record state) {
+        long horizon = times.horizon();
+        boolean isDead = horizon != 0
+                && Long.compareUnsigned(state.maxHlc(), horizon) <= 0
+                && Long.compareUnsigned(times.forgottenThrough(state), horizon) <= 0
+                && !flaws.contains(Flaw.LIFE_WITHOUT_FLOOR);
+        if (isDead) {
+            Remains.bury(state, horizon);
+        }
+        return isDead;
     }
 
     public UnappliedKeys unapplied() {

@@ -82,6 +82,7 @@ public final class SettledTimes implements TombstoneRule {
     private final long maxDriftMillis;
     private final boolean byDateAlone;
     private volatile long closed;
+    private volatile long horizon;
     private volatile ByPartition byPartition = ByPartition.NOTHING;
 
     /** @param maxDriftMillis how far ahead of a node's wall clock its hybrid time may be */
@@ -107,6 +108,15 @@ public final class SettledTimes implements TombstoneRule {
      */
     void close(long hlc) {
         closed = hlc;
+    }
+
+    /** Through when all replicas have had all writes. No member has forgotten a later record. */
+    public long horizon() {
+        return horizon;
+    }
+
+    void horizon(long hlc) {
+        horizon = hlc;
     }
 
     public ByPartition byPartition() {

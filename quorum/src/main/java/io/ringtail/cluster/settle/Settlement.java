@@ -14,6 +14,7 @@ import io.ringtail.engine.StoreListener;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * member is down and hints are kept for it, no tombstone written since can be deleted.
  *
  * <p>Such a copy must be recognizable. So a node notes on its disk that it is whole, and compares once more before it
- * announces that. And it notes the {@link Horizon} before it forgets any tombstone.
+ * announces that. No tombstone is forgotten before all members have noted its {@link Horizon}, because any member may
+ * write the key again, and has to hide what is left of it.
  *
  * <p>When the replicas of a partition change, the partition has to be settled anew. When a keyspace changes, all
  * partitions have to, because members may become replicas of keys that they never had. While a partition is moved it is
@@ -62,8 +64,11 @@ public final class Settlement implements Books {
         }
     }
 
-    /** @param allNote whether all members note on their disks that they are whole, which older versions do not */
-    private record Heard(long closedByAll, long wholeByAll, boolean allNote) {}
+    /**
+     * @param allNote whether all members note on their disks that they are whole, which older versions do not
+     * @param horizons those that the members have noted
+     */
+    private record Heard(long closedByAll, long wholeByAll, boolean allNote, LongSummaryStatistics horizons) {}
 
     /** Through which time all members of an epoch had closed their books. */
     private record ClosedByAll(long epoch, long hlc) {}
@@ -97,7 +102,10 @@ public final class Settlement implements Books {
     /** The latest horizon that this node knows of, and the latest that its disk knows of. */
     private Horizon horizon;
 
-    private Horizon keptHorizon;
+    private volatile Horizon keptHorizon;
+
+    /** Whether a forced change has made replicas that may lack live keys from before the horizon. */
+    private boolean hasForcedReplicas;
     private volatile ClosedByAll closedByAll = new ClosedByAll(0, 0);
 
     /**
@@ -129,6 +137,7 @@ public final class Settlement implements Books {
         this.said = new Settled(store.kept(KEPT_CLOSED), 0, 0, 0);
         keptHorizon = new Horizon(store.kept(KEPT_HORIZON), store.kept(KEPT_HORIZON_EPOCH));
         horizon = keptHorizon;
+        times.horizon(horizon.hlc());
         closeHere(said.closed());
         hints.closedThrough(said.closed());
     }
@@ -144,7 +153,7 @@ public final class Settlement implements Books {
 
     /** What this node tells others; for any thread. */
     public Settled said() {
-        return said;
+        return said.withHorizon(keptHorizon.hlc());
     }
 
     @Override
@@ -228,6 +237,10 @@ public final class Settlement implements Books {
             if (Arrays.equals(keepersBefore[partition], keepersNow[partition])) {
                 settled[partition] = known.settled()[partition];
             }
+        }
+        if (before != null && ForcedReplicas.existBetween(before, adopted)) {
+            hasForcedReplicas = true;
+            times.horizon(0);
         }
         ring = adopted;
         keepers = keepersNow;
@@ -403,20 +416,22 @@ public final class Settlement implements Books {
 
     // ---- what the others say
 
-    private void hear() {
+    /** Goes by what gossip has brought. A new member does so before it serves, because its writes need the horizon. */
+    public void hear() {
         Ring now = ring;
         if (now == null || now.hasOnly(selfId)) {
             return;
         }
         Heard heard = heard(now);
         closedByAll = new ClosedByAll(now.epoch(), heard.closedByAll);
+        hasForcedReplicas &= heard.wholeByAll == 0;
+        if (!hasForcedReplicas) {
+            times.horizon(Math.max(times.horizon(), Math.max(heard.wholeByAll, heard.horizons.getMax())));
+        }
         long least = heard.wholeByAll;
         if (heard.allNote && least != 0) {
-            Horizon reached = new Horizon(least, now.epoch());
-            heardOf(reached);
-            if (reached.isAfter(keptHorizon)) {
-                return;
-            }
+            heardOf(new Horizon(least, now.epoch()));
+            least = Math.min(least, heard.horizons.getMin());
         }
         SettledTimes.ByPartition known = times.byPartition();
         long[] settled = null;
@@ -453,17 +468,20 @@ public final class Settlement implements Books {
         List<Member> members = now.topology().members();
         long[] wholeOf = new long[members.size()];
         long[] closedOf = new long[members.size()];
+        long[] horizonOf = new long[members.size()];
         boolean allNote = true;
         for (MemberState state : states.get()) {
             int index = now.topology().indexOf(state.id());
             if (index >= 0) {
-                Settled told = state.id() == selfId ? said : state.report().settled();
+                Settled told = state.id() == selfId ? said() : state.report().settled();
                 closedOf[index] = told.closed();
+                horizonOf[index] = told.horizon();
                 allNote &= state.report().load().protocolVersion() >= ProtocolVersion.HORIZONS;
                 wholeOf[index] = told.wholeEpoch() == now.epoch() ? told.whole() : 0;
             }
         }
         return new Heard(
-                SettledTimes.earliest(Arrays.stream(closedOf)), SettledTimes.earliest(Arrays.stream(wholeOf)), allNote);
+                SettledTimes.earliest(Arrays.stream(closedOf)), SettledTimes.earliest(Arrays.stream(wholeOf)), allNote,
+                Arrays.stream(horizonOf).summaryStatistics());
     }
 }

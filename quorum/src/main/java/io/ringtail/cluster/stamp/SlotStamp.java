@@ -121,6 +121,11 @@ public final class SlotStamp {
         changed();
     }
 
+    /** This node is no replica of the slot now, or is being handed it. What it knew of the counts is outdated. */
+    synchronized void reset() {
+        beginRun(0, 1);
+    }
+
     private void forgetFounding() {
         readableCount = NOT_IN_SYNC;
         hasFounding = false;
@@ -154,6 +159,14 @@ public final class SlotStamp {
     /** Whether this node has stored nothing that a replica in sync at a stamp lacks. */
     public synchronized boolean confirms(long ofBase, int count) {
         return isNamed() && base == ofBase && (highest() <= count || keeper.has(Flaw.STAMP_UNCONFIRMED));
+    }
+
+    /** Whether the store has nothing but the founding and proposals of a base, of which the low half is given. */
+    synchronized TrustedReads.Finding judge(int shortBase) {
+        if (!hasFounding || (int) base != shortBase) {
+            return TrustedReads.Finding.OUT_OF_SYNC;
+        }
+        return strays.length == 0 ? TrustedReads.Finding.CONFIRMED : TrustedReads.Finding.STRAY;
     }
 
     /** Whether this node could confirm some stamp of a base. */
@@ -342,6 +355,12 @@ public final class SlotStamp {
             issuingTerm = term;
             isTrusted = true;
         }
+    }
+
+    /** The leader reads at a quorum until a majority has confirmed its stamp again. */
+    public synchronized void endTrust() {
+        isTrusted = false;
+        keeper.unsettle(position);
     }
 
     public synchronized boolean isTrusted(long term) {

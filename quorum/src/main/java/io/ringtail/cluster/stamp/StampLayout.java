@@ -1,5 +1,6 @@
 package io.ringtail.cluster.stamp;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.ring.AlikeKeyspaces;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
@@ -60,7 +61,33 @@ public final class StampLayout {
             nextStamps = new SlotStamp[nextGroups.size() * HashSlot.COUNT];
             Arrays.setAll(nextStamps, position -> new SlotStamp(position, keeper));
         }
-        return new StampLayout(next, next.topology().indexOf(selfId), nextGroups, nextStamps);
+        StampLayout following = new StampLayout(next, next.topology().indexOf(selfId), nextGroups, nextStamps);
+        if (nextStamps == stamps && !keeper.has(Flaw.STAMP_OUTLIVES_PARTITION)) {
+            resetMoved(following);
+        }
+        return following;
+    }
+
+    /**
+     * A stamp ends when its slot leaves this node, even if the node holds no record of the slot. The other replicas count
+     * on, and a majority of returned replicas would give out their counts a second time.
+     */
+    private void resetMoved(StampLayout following) {
+        int slotsEach = HashSlot.COUNT
+                / Math.max(
+                        ring.topology().partitions(), following.ring.topology().partitions());
+        for (int first = 0; first < stamps.length; first += slotsEach) {
+            if (isOwned(stamps[first]) != following.isOwned(stamps[first])) {
+                Arrays.stream(stamps, first, first + slotsEach).forEach(SlotStamp::reset);
+            }
+        }
+    }
+
+    /** Whether this node is a replica of a stamp's keys, and is not just being handed them. */
+    private boolean isOwned(SlotStamp stamp) {
+        return selfIndex >= 0
+                && ring.replicas(keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()))
+                        .isBefore(selfIndex);
     }
 
     private static List<String> prefixes(Ring of) {

@@ -3,7 +3,6 @@ package io.ringtail.server.command.data;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 
-import io.ringtail.engine.record.ActorCounts;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.protocol.Request;
@@ -140,7 +139,7 @@ final class BoundedIncrement {
         if (changes) {
             long earlierEndMillis = exists ? record.expireAtMillis() : 0;
             change(exists, earlierEndMillis, KeyEvent.INCRBY, endMillis -> {
-                if (call.data().keepsSiblings(key) && ActorCounts.mayCount(value, result)) {
+                if (call.data().mayCount(key, record, value, result)) {
                     // Increments of several nodes add up there, which written values would not.
                     call.data().increment(key, applied, record);
                     if (endMillis != earlierEndMillis) {

@@ -4,7 +4,6 @@ import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 
-import io.ringtail.engine.record.ActorCounts;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.protocol.Request;
@@ -74,7 +73,7 @@ final class CounterCommands {
         }
         long sum = sum(value, increment);
         call.changed(KeyEvent.INCRBY, 1);
-        if (call.data().keepsSiblings(key) && ActorCounts.mayCount(value, sum)) {
+        if (call.data().mayCount(key, record, value, sum)) {
             call.data().increment(key, increment, record);
             call.reply().integer(sum);
             return;

@@ -179,7 +179,9 @@ final class HashCommands {
         Request request = call.request();
         Call.checkElement(call.key(1), request.size(2));
         // Only other nodes can add at the same time. A plain value is smaller, and leaves a header packed.
-        if (!call.data().isAlone() && ActorCounts.mayCount(value, sum)) {
+        if (!call.data().isAlone()
+                && ActorCounts.mayCount(value, sum)
+                && (!found || hash.hasRoomToCount(request.array(), request.offset(2), request.size(2), increment))) {
             hash.add(request.array(), request.offset(2), request.size(2), increment, found);
         } else {
             byte[] digits = new byte[Numbers.MAX_LONG_DIGITS];

@@ -167,6 +167,7 @@ public final class SiblingCommands {
                 throw CommandException.SYNTAX;
             }
         }
+        call.elements().writeBackTree(key);
         call.data().write(key, call.request().array(), call.request().offset(2), call.request().size(2), expireAtMillis, seen);
         call.changed(KeyEvent.SET, 1);
         call.reply().ok();
@@ -182,6 +183,7 @@ public final class SiblingCommands {
         Record record = call.record();
         boolean found = call.data().read(key, record);
         if (found) {
+            call.elements().writeBackTree(key);
             call.data().delete(key, seen);
             call.changed(KeyEvent.DEL, 1);
         }

@@ -1,0 +1,81 @@
+package io.ringtail.cluster.stamp;
+
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageWriter;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * The slots that a proposal's commands have read from their leader's store alone. A write without a leader may have
+ * reached the other replicas first, and a quorum read may have shown it. So a follower's acceptance also has to confirm
+ * these reads: the follower has nothing of the slots that the leader lacks. Confined to the proposal's loop.
+ *
+ * <pre>reads = number (varint) · (position (varint) · low half of the base (4))…</pre>
+ */
+public final class TrustedReads {
+    /** What a follower can say of them, from the best to the worst. */
+    public enum Finding {
+        CONFIRMED,
+        /** It does not know whether it has more than the leader. */
+        OUT_OF_SYNC,
+        /** It has got a record that came in no proposal. */
+        STRAY
+    }
+
+    private record Read(SlotStamp slot, int shortBase) {}
+
+    private final List<Read> reads = new ArrayList<>();
+
+    public void add(SlotStamp slot, long base) {
+        reads.add(new Read(slot, (int) base));
+    }
+
+    public void addAll(TrustedReads others) {
+        for (int i = 0; i < others.reads.size(); i++) {
+            reads.add(others.reads.get(i));
+        }
+    }
+
+    public void clear() {
+        reads.clear();
+    }
+
+    public boolean isEmpty() {
+        return reads.isEmpty();
+    }
+
+    public void write(MessageWriter out) {
+        out.writeVarint(reads.size());
+        for (int i = 0; i < reads.size(); i++) {
+            out.writeVarint(reads.get(i).slot.position).writeInt(reads.get(i).shortBase);
+        }
+    }
+
+    /** Reads them from a proposal, and returns the worst finding of this follower. */
+    public static Finding judge(MessageReader in, StampLayout layout) {
+        Finding worst = Finding.CONFIRMED;
+        for (int left = in.remaining() == 0 ? 0 : in.readVarint(in.remaining()); left > 0; left--) {
+            int position = in.readVarint(Integer.MAX_VALUE);
+            int shortBase = in.readInt();
+            Finding found = position < layout.size() ? layout.at(position).judge(shortBase) : Finding.OUT_OF_SYNC;
+            worst = found.compareTo(worst) > 0 ? found : worst;
+        }
+        return worst;
+    }
+
+    /** At the leader: whether nothing but proposals has come into its store since the reads. */
+    public boolean areStillCurrent() {
+        return reads.stream().allMatch(read -> read.slot.judge(read.shortBase) == Finding.CONFIRMED);
+    }
+
+    /** Has the leader read these slots at a quorum, until a majority confirms their stamps again. Returns the slots. */
+    public BitSet endTrust() {
+        BitSet slots = new BitSet();
+        for (Read read : reads) {
+            read.slot.endTrust();
+            slots.set(read.slot.slot());
+        }
+        return slots;
+    }
+}
