@@ -5,6 +5,7 @@ import io.ringtail.simulation.SimulationCommand;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.server.cli.Main;
 import io.ringtail.server.data.ClusterDataSource;
+import io.ringtail.simulation.old.OldRuns;
 import java.util.Map;
 
 /**
@@ -19,7 +20,7 @@ public final class BenchMain {
         Map<String, Object> commands = Map.of(
                 "bench", new BenchCommand(),
                 "example", new ExampleCommand(),
-                "simulate", new SimulationCommand(RunningNodeFactory::new));
+                "simulate", new SimulationCommand(RunningNodeFactory::new, new OldRuns()));
         System.exit(Main.run(ClusterDataSource::open, commands, arguments));
     }
 }

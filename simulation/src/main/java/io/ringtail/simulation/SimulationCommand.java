@@ -50,11 +50,14 @@ public final class SimulationCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "COUNT",
             defaultValue = "0",
-            description = "of each cluster (default: 3 to 6, with --strict also 1, as the seed says)")
+            description = "of each cluster (default: 3 to 6, with --strict also 1, with --old 1 to 7, as the seed says)")
     private int nodes;
 
     @Option(names = "--strict", description = "check that counters, locks, queues and transfers are linearizable")
     private boolean strict;
+
+    @Option(names = "--old", description = "let clusters live for months, and compare all keys with a model")
+    private boolean old;
 
     @Option(
             names = "--workload",
@@ -79,10 +82,29 @@ public final class SimulationCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private final Supplier<NodeFactory> factories;
+    private final @Nullable RunSeries oldRuns;
 
     /** @param factories makes what makes the nodes of one run */
     public SimulationCommand(Supplier<NodeFactory> factories) {
+        this(factories, null);
+    }
+
+    /** @param oldRuns those of {@code --old}; null refuses that option */
+    public SimulationCommand(Supplier<NodeFactory> factories, @Nullable RunSeries oldRuns) {
         this.factories = factories;
+        this.oldRuns = oldRuns;
+    }
+
+    private RunSeries series() {
+        if (!old) {
+            return (next, options) -> strict
+                    ? Simulation.runStrict(next, options, factories.get())
+                    : new Simulation(next, options, factories.get()).run();
+        }
+        if (strict || oldRuns == null) {
+            throw new ParameterException(spec.commandLine(), strict ? "--old excludes --strict" : "no old runs here");
+        }
+        return oldRuns;
     }
 
     @Override
@@ -103,13 +125,12 @@ public final class SimulationCommand implements Callable<Integer> {
         boolean hasUsualLength = faultSeconds == SimulationOptions.DEFAULT.faultSeconds();
         // A node that crashes gives no buffer back.
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+        RunSeries series = series();
         long run = 0;
         long operations = 0;
         long faults = 0;
         while ((seeds == 0 || run < seeds) && (run == 0 || System.nanoTime() - startNanos < limitNanos)) {
-            SimulationResult result = strict
-                    ? Simulation.runStrict(seed + run, options, factories.get())
-                    : new Simulation(seed + run, options, factories.get()).run();
+            SimulationResult result = series.run(seed + run, options);
             run++;
             operations += result.operations();
             faults += result.faults().size();
@@ -117,6 +138,7 @@ public final class SimulationCommand implements Callable<Integer> {
                 out.print(result.report());
                 out.println("to repeat it: ./ringtail simulate --seed " + result.seed() + " --seeds 1"
                         + (strict ? " --strict" : "")
+                        + (old ? " --old" : "")
                         + (workload == null ? "" : " --workload " + workload)
                         + (nodes == 0 ? "" : " --nodes " + nodes)
                         + (hasUsualLength ? "" : " --fault-seconds " + faultSeconds)
@@ -131,7 +153,7 @@ public final class SimulationCommand implements Callable<Integer> {
         if (run % SEEDS_A_LINE != 0) {
             progress(out, run, operations, faults, System.nanoTime() - startNanos);
         }
-        return 0;
+        return series.reportCoverage(out) ? 0 : 1;
     }
 
     private static void progress(PrintWriter out, long run, long operations, long faults, long nanos) {

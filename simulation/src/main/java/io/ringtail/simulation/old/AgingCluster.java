@@ -1,0 +1,239 @@
+package io.ringtail.simulation.old;
+
+import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.commitlog.SyncPolicy;
+import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.simulation.Mending;
+import io.ringtail.simulation.NodeFactory;
+import io.ringtail.simulation.Program;
+import io.ringtail.simulation.SimulatedNode;
+import io.ringtail.simulation.node.NodeWaits;
+import io.ringtail.simulation.node.RunningNodeFactory;
+import io.ringtail.simulation.world.SimulatedClock;
+import io.ringtail.simulation.world.SimulatedMachine;
+import io.ringtail.simulation.world.SimulatedWorld;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The members of an old run, and what an operator or bad luck does to them. Unlike the faults of other runs, these
+ * steps are taken one after the other. Confined to the world's thread.
+ */
+final class AgingCluster implements AutoCloseable {
+    private static final long STEP_MILLIS = 50;
+    private static final long PATIENCE_MILLIS = 120_000;
+
+    private final SimulatedWorld world;
+    private final Journal journal;
+    private final NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD);
+    private final RandomGenerator random;
+    private final List<Keyspace> keyspaces;
+    private final Set<Flaw> flaws;
+    private final int dataLoops;
+    private final Mending mending;
+    private final Program program;
+
+    /** By the index of the machine. A member that is down has its last life here. */
+    private final Map<Integer, SimulatedNode> members = new TreeMap<>();
+
+    AgingCluster(SimulatedWorld world, Journal journal, List<Keyspace> keyspaces, Set<Flaw> flaws) {
+        this.world = world;
+        this.journal = journal;
+        this.random = world.newRandom();
+        this.keyspaces = keyspaces;
+        this.flaws = flaws;
+        dataLoops = 1 + random.nextInt(2);
+        mending = random.nextInt(4) == 0 ? Mending.REPAIR : Mending.HINTS_AND_REPAIR;
+        program = new Program(ProtocolVersion.NEWEST, random.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC);
+    }
+
+    int size() {
+        return members.size();
+    }
+
+    List<Integer> indexes() {
+        return List.copyOf(members.keySet());
+    }
+
+    SimulatedNode node(int index) {
+        return Objects.requireNonNull(members.get(index));
+    }
+
+    SimulatedMachine machine(int index) {
+        return world.machines().get(index);
+    }
+
+    List<SimulatedNode> running() {
+        return indexes().stream()
+                .filter(index -> machine(index).isOn())
+                .map(this::node)
+                .toList();
+    }
+
+    // ---- time
+
+    /** All clocks are right. */
+    long nowMillis() {
+        return SimulatedClock.WORLD_BEGINS_MILLIS + TimeUnit.NANOSECONDS.toMillis(world.nowNanos());
+    }
+
+    void pass(long millis) {
+        world.runUntil(world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** Lets days pass at no cost: all machines sleep, and find each of their timers overdue. */
+    void sleep(int days) {
+        journal.note(days + " days pass");
+        world.machines().forEach(machine -> machine.pause(TimeUnit.DAYS.toNanos(days)));
+        pass(TimeUnit.DAYS.toMillis(days) + STEP_MILLIS);
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        for (long waited = 0; !condition.getAsBoolean(); waited += STEP_MILLIS) {
+            if (waited > PATIENCE_MILLIS) {
+                List<String> states = running().stream()
+                        .map(node -> node + ": " + unfinished(node))
+                        .toList();
+                throw new BrokenPromise("HealedClusterServes", what, "not within two minutes: " + states);
+            }
+            pass(STEP_MILLIS);
+        }
+    }
+
+    /** Waits until all members serve in one epoch, and nothing is under way. */
+    void awaitCalm() {
+        await(
+                "the cluster comes to rest",
+                () -> running().stream().allMatch(node -> unfinished(node).isEmpty()));
+    }
+
+    private List<String> unfinished(SimulatedNode node) {
+        if (!node.isReady() || node.epoch() != running().getFirst().epoch() || !node.isSettled()) {
+            return List.of("members change");
+        }
+        Map<String, Long> left = new TreeMap<>(node.leftovers());
+        left.put("hints", node.hintCount());
+        left.values().removeIf(count -> count == 0);
+        return List.copyOf(left.keySet());
+    }
+
+    /** Whether some member takes all that has happened to a key up to a time for settled. */
+    boolean isSettled(String key, long throughMillis) {
+        return running().stream().anyMatch(node -> node.isReady() && isSettledAt(node, key, throughMillis));
+    }
+
+    static boolean isSettledAt(SimulatedNode node, String key, long throughMillis) {
+        return HybridLogicalClock.millis(node.settledThroughHlc(key)) > throughMillis;
+    }
+
+    // ---- members
+
+    /** Starts an empty node, on a machine that has left or on a new one. Returns its index. */
+    int join() {
+        SimulatedMachine machine = world.machines().stream()
+                .filter(each -> !members.containsKey(each.index()))
+                .findFirst()
+                .orElseGet(() -> world.addMachine(0, 0));
+        if (!machine.isOn()) {
+            machine.replaceDisk(new SimulatedFileSystem());
+            journal.reach(Milestone.MACHINE_RETURNED);
+        }
+        start(machine.index());
+        return machine.index();
+    }
+
+    /** Has a member begin to hand over its partitions. */
+    void beginLeave(int index) {
+        journal.note("n" + index + " leaves");
+        node(index).sendAway(node(index).memberId());
+    }
+
+    void endLeave(int index) {
+        SimulatedNode leaving = node(index);
+        await("a member leaves", () -> {
+            // The request may have lost against another change of the topology.
+            running().stream()
+                    .filter(SimulatedNode::isSettled)
+                    .limit(1)
+                    .forEach(node -> node.sendAway(leaving.memberId()));
+            return running().stream().noneMatch(node -> !node.equals(leaving) && node.knows(leaving.memberId()));
+        });
+        machine(index).crash(false);
+        leaving.crash();
+        members.remove(index);
+        journal.note("n" + index + " has left");
+        if (size() == 1) {
+            journal.reach(Milestone.SHRUNK_TO_ONE);
+        }
+    }
+
+    void start(int index) {
+        journal.note("n" + index + (members.containsKey(index) ? " starts" : " joins"));
+        List<String> contacts = indexes().stream()
+                .filter(other -> other != index)
+                .map(other -> machine(other).host())
+                .toList();
+        machine(index).switchOn();
+        SimulatedNode node = factory.create(new NodeFactory.Setup(
+                machine(index),
+                contacts,
+                contacts.size() + 1,
+                dataLoops,
+                keyspaces,
+                (_, _) -> {},
+                mending,
+                flaws,
+                program));
+        members.put(index, node);
+        node.store().holdCompactions(random.nextInt(3) != 0);
+        node.start();
+        await("a node starts", node::isReady);
+    }
+
+    /** Stops a member in order, kills it, or cuts its power if that loses no write. */
+    void takeDown(int index) {
+        boolean isKilled = random.nextBoolean();
+        journal.note("n" + index + (isKilled ? " is killed" : " stops"));
+        journal.reach(isKilled ? Milestone.KILLED : Milestone.STOPPED);
+        if (isKilled) {
+            machine(index).crash(program.syncPolicy() == SyncPolicy.ALWAYS && random.nextInt(4) == 0);
+            node(index).crash();
+        } else {
+            node(index).stop();
+            machine(index).crash(false);
+        }
+    }
+
+    /** What is sent to a member while it is cut off is lost. */
+    void cutOff(int index, boolean isCut) {
+        journal.note("n" + index + (isCut ? " is cut off" : " is reached again"));
+        for (int other : indexes()) {
+            if (other != index) {
+                world.network().breakLinks(machine(index), machine(other));
+                world.network().cut(machine(index), machine(other), isCut);
+                world.network().cut(machine(other), machine(index), isCut);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        running().forEach(SimulatedNode::close);
+    }
+
+    @Override
+    public String toString() {
+        return keyspaces.getFirst().replicationFactor() + " replicas, " + dataLoops + " loops, " + mending
+                + ", appendfsync " + program.syncPolicy().name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,30 @@
+package io.ringtail.simulation.old;
+
+/** A state that only an old cluster reaches. A series of runs fails if none of them reaches it. */
+public enum Milestone {
+    MONTHS_PASSED,
+    /** A key is written again after its deletion has settled. */
+    REUSED_AFTER_DELETION,
+    REUSED_AFTER_EXPIRY,
+    REUSED_AS_ANOTHER_TYPE,
+    /** At that moment one replica still holds the dead record, and another has purged it. */
+    REUSED_HALF_PURGED,
+    REUSED_UNPURGED,
+    REUSED_PURGED,
+    /** A counted string or field is written again after its end has settled. */
+    COUNTER_REUSED,
+    FLUSHED,
+    COMPACTED,
+    DATABASE_CLEARED,
+    STOPPED,
+    KILLED,
+    CUT_OFF,
+    /** A node becomes a replica of a key for the second time. */
+    PARTITION_RETURNED,
+    /** A machine that has left joins again, with an empty disk. */
+    MACHINE_RETURNED,
+    SHRUNK_TO_ONE,
+    /** A node starts on a copy that has a key whose deletion has settled since. */
+    OLD_COPY_STARTED,
+    BACKUP_RESTORED
+}
