@@ -61,12 +61,21 @@ class RestoredMomentsTest {
         FIVE_NODES(5),
         ONE_NODE_DIES(3),
         FAULTS(5),
-        WITHOUT_LEADER(3);
+        WITHOUT_LEADER(3),
+        WITHOUT_LEADER_ONE_NODE_DIES(3);
 
         final int nodes;
 
         Scene(int nodes) {
             this.nodes = nodes;
+        }
+
+        boolean isSloppy() {
+            return this == WITHOUT_LEADER || this == WITHOUT_LEADER_ONE_NODE_DIES;
+        }
+
+        boolean losesNode() {
+            return this == ONE_NODE_DIES || this == WITHOUT_LEADER_ONE_NODE_DIES;
         }
     }
 
@@ -153,8 +162,7 @@ class RestoredMomentsTest {
             this.scene = scene;
             world = new SimulatedWorld(seed);
             random = world.newRandom();
-            Keyspace keyspace = new Keyspace(
-                    "", 3, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, scene == Scene.WITHOUT_LEADER);
+            Keyspace keyspace = new Keyspace("", 3, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, scene.isSloppy());
             cluster = new SimulatedCluster(
                     world,
                     new RunningNodeFactory(),
@@ -200,7 +208,13 @@ class RestoredMomentsTest {
             }
             for (int i = 0; i < BACKUPS; i++) {
                 pass(100 + random.nextInt(200));
-                if (scene == Scene.ONE_NODE_DIES && i == 1) {
+                if (scene == Scene.WITHOUT_LEADER_ONE_NODE_DIES && i == 1) {
+                    // Without a leader, a death within a transaction leaves half of it in the cluster itself.
+                    pass(300);
+                    pacing.stop();
+                    passUntil(connections::areIdle);
+                }
+                if (scene.losesNode() && i == 1) {
                     cluster.suffer(new Fault(0, Fault.Kind.CRASH, random.nextInt(scene.nodes), 0, 3000 * MILLI, 0));
                 }
                 try {
@@ -220,7 +234,7 @@ class RestoredMomentsTest {
         private void transact(Connections.Connection connection, Runnable then) {
             int one = random.nextInt(ACCOUNTS);
             // Without a leader only a transaction of one slot is atomic.
-            int other = scene == Scene.WITHOUT_LEADER || random.nextInt(3) == 0 ? one : random.nextInt(ACCOUNTS);
+            int other = scene.isSloppy() || random.nextInt(3) == 0 ? one : random.nextInt(ACCOUNTS);
             String name = "" + one + other + ":" + transactionCount++;
             List<String> requests = new ArrayList<>();
             // A small transaction is one entry, and a large one goes in chunks.

@@ -180,7 +180,7 @@ class ArchitectureTest {
             Map.entry(
                     "cluster.sloppy",
                     List.of("cluster.fetch", "cluster.quorum", "cluster.replica", "cluster.store", "cluster.topology",
-                            "cluster.transport", "cluster.view", "engine", "engine.record")),
+                            "cluster.clock", "cluster.transport", "cluster.view", "engine", "engine.record")),
             Map.entry(
                     "cluster.lock",
                     List.of("engine.record", "cluster.transport")),

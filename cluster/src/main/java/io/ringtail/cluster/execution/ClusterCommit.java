@@ -75,16 +75,12 @@ final class ClusterCommit implements Commit {
     /** Commits the staged changes, or restarts the job. */
     void commitStaged() {
         Overlay overlay = context.overlay;
-        try {
-            if (context.client().isLed()) {
-                entries.commit(overlay);
-            } else if (blind.needLeader(overlay.changes())) {
-                blind.commit(overlay);
-            } else {
-                overlay.commitChanges();
-            }
-        } finally {
-            records.endCommit();
+        if (context.client().isLed()) {
+            entries.commit(overlay);
+        } else if (blind.needLeader(overlay.changes())) {
+            blind.commit(overlay);
+        } else {
+            records.commit(overlay);
         }
     }
 

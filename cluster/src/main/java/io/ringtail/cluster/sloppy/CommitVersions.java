@@ -1,42 +1,67 @@
 package io.ringtail.cluster.sloppy;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
-import io.ringtail.engine.Store;
-import io.ringtail.engine.record.Stripes;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * The versions of one commit without a leader. Such a commit has no entry that would keep its records together. So if
- * they are of several milliseconds, a {@linkplain io.ringtail.engine.Notes#remark remark} in the log names them, and a
- * restore takes all of them or none. One for each event loop, reused; confined to it.
+ * they are of several milliseconds, a hidden record names them, and a restore takes all of them or none. That record
+ * goes to the replicas of the commit's first key. Only their logs need it, so it expires soon.
  *
- * <pre>note = actor (8) · HLC (8)…, ascending</pre>
+ * <p>One for each event loop, reused; confined to it.
+ *
+ * <pre>
+ *   subkey = 7F · last HLC (8) · actor (8)
+ *   value  = HLC (8)…, ascending
+ * </pre>
  */
 public final class CommitVersions {
-    public static final long NOTE_ID = -3;
+    /** That of chunks, whose subkeys are longer. Older replicas take no such record for an element. */
+    private static final byte SUBKEY_TAG = 0x7F;
 
+    private static final int SUBKEY_SIZE = 1 + 2 * Long.BYTES;
+    private static final long KEPT_MILLIS = 60_000;
     private static final int USUAL_COUNT = 64;
 
+    private final Key firstKey = new Key();
     private long[] hlcs = new long[USUAL_COUNT];
     private int count;
+    private boolean hasKey;
     private boolean spansMillis;
 
-    /** A version that a note names. */
+    /** A version that the hidden record names. */
     public record Version(long hlc, long actor) {}
 
     CommitVersions() {}
 
-    /** The versions of a note, the oldest first. */
-    public static List<Version> read(byte[] note) {
-        ByteBuffer in = ByteBuffer.wrap(note);
+    /** Whether a key is that of such a hidden record. */
+    public static boolean isKey(Key key) {
+        return key.database() == Key.HIDDEN_DATABASE
+                && key.size() - key.subkeyOffset() == SUBKEY_SIZE
+                && key.bytes()[key.subkeyOffset()] == SUBKEY_TAG;
+    }
+
+    /** The versions in a hidden record, the oldest first. */
+    public static List<Version> read(Record record) {
         List<Version> versions = new ArrayList<>();
-        for (long actor = in.getLong(); in.hasRemaining(); ) {
-            versions.add(new Version(in.getLong(), actor));
+        for (ByteBuffer in = ByteBuffer.wrap(record.value()); in.hasRemaining(); ) {
+            versions.add(new Version(in.getLong(), record.actor()));
         }
         return versions;
+    }
+
+    void add(Key key, long hlc) {
+        if (!hasKey) {
+            firstKey.setEncoded(key.bytes(), 0, key.subkeyOffset());
+            hasKey = true;
+        }
+        add(hlc);
     }
 
     void add(long hlc) {
@@ -47,28 +72,32 @@ public final class CommitVersions {
         }
     }
 
-    /** Logs the remark if the commit needs one, and forgets the versions. */
-    void end(Store store) {
-        try {
-            if (spansMillis) {
-                log(store);
-            }
-        } finally {
-            hlcs = hlcs.length > USUAL_COUNT ? new long[USUAL_COUNT] : hlcs;
-            count = 0;
-            spansMillis = false;
-        }
+    /** Whether the moment of a restore could fall between the versions. */
+    boolean needRecord() {
+        return spansMillis && hasKey;
     }
 
-    private void log(Store store) {
+    void writeRecord(long actor, BiConsumer<Key, Record> to) {
         Arrays.sort(hlcs, 0, count);
-        ByteBuffer note = ByteBuffer.allocate(Long.BYTES * (1 + count));
-        note.asLongBuffer().put(store.actor()).put(hlcs, 0, count);
-        store.writeLock().lock(Stripes.ANY);
-        try {
-            store.notes().remark(NOTE_ID, note.array());
-        } finally {
-            store.writeLock().unlock();
+        long lastHlc = hlcs[count - 1];
+        ByteBuffer value = ByteBuffer.allocate(Long.BYTES * count);
+        value.asLongBuffer().put(hlcs, 0, count);
+        ByteBuffer subkey = ByteBuffer.allocate(SUBKEY_SIZE)
+                .put(SUBKEY_TAG)
+                .putLong(lastHlc)
+                .putLong(actor);
+        long expiryMillis = HybridLogicalClock.millis(lastHlc) + KEPT_MILLIS;
+        to.accept(
+                new Key().set(Key.HIDDEN_DATABASE, firstKey.userKey()).setSubkey(subkey.array(), 0, SUBKEY_SIZE),
+                new Record().setValue(lastHlc, actor, expiryMillis, value.array(), 0, value.capacity()));
+    }
+
+    void clear() {
+        if (count > 0) {
+            hlcs = hlcs.length > USUAL_COUNT ? new long[USUAL_COUNT] : hlcs;
+            count = 0;
+            hasKey = false;
+            spansMillis = false;
         }
     }
 }

@@ -10,6 +10,7 @@ import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.view.ChangeSink;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.FreedPages;
+import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
@@ -35,9 +36,16 @@ public final class RecordWrites implements ChangeSink {
         this.quorums = peers.quorums();
     }
 
-    /** Follows the last change of a commit. */
-    public void endCommit() {
-        versions.end(context.store);
+    /** Commits the staged changes, which come back here one by one. */
+    public void commit(Overlay overlay) {
+        versions.clear();
+        overlay.commitChanges();
+        if (versions.needRecord() && peers.takeChunks()) {
+            WriteGroup unawaited = new WriteGroup().writes(context.client().writeKind());
+            versions.writeRecord(context.store.actor(), (key, record) -> {
+                var _ = quorums.writeComputed(key, record, context.client().writeLevel(), unawaited, 0);
+            });
+        }
     }
 
     /** Sends the writes that {@code writes} makes in steps, because pages of a tree are among them. */
@@ -69,7 +77,7 @@ public final class RecordWrites implements ChangeSink {
         FetchedRecord entry = client.fetched.find(key);
         int replyIndex = client.reply.index();
         client.wroteVersion(record.maxHlc());
-        versions.add(record.maxHlc());
+        versions.add(key, record.maxHlc());
         context.storeCommit.noteWrite();
         // An element without an entry was met by a walk, or belongs to a collection that had no such records.
         boolean isComputed = isComputed(entry, record.maxHlc()) || (entry == null && record.isCausal());
@@ -110,7 +118,7 @@ public final class RecordWrites implements ChangeSink {
 
     @Override
     public void patch(Key key, ValuePatch patch) {
-        versions.add(patch.hlc());
+        versions.add(key, patch.hlc());
         ClientState client = context.client();
         FetchedRecord entry = Objects.requireNonNull(client.fetched.find(key));
         context.storeCommit.noteWrite();

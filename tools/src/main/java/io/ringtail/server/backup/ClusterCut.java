@@ -37,7 +37,7 @@ import java.util.Set;
  */
 final class ClusterCut {
     private static final LoggedEntry.ChunkSource NO_CHUNKS = _ -> null;
-    private static final Set<Long> OTHER_NOTES = Set.of(SpillNote.ID, StoreBackups.END_NOTE_ID, CommitVersions.NOTE_ID);
+    private static final Set<Long> OTHER_NOTES = Set.of(SpillNote.ID, StoreBackups.END_NOTE_ID);
 
     private final Backup backup;
     private final long throughHlc;
@@ -103,8 +103,6 @@ final class ClusterCut {
                 endMarks.merge(nodeId, 1, Integer::sum);
             } else if (LoggedEntry.isTerms(id)) {
                 LoggedEntry.readTerms(note, establishedTerms);
-            } else if (id == CommitVersions.NOTE_ID && note.length > 0) {
-                late.maybeAdd(CommitVersions.read(note));
             }
             for (LoggedEntry entry : entriesOf(id, note)) {
                 if (entry.hlc() > throughHlc) {
@@ -117,6 +115,8 @@ final class ClusterCut {
         public void record(Key key, Record record) throws IOException {
             if (LoggedEntry.hlcOfChunk(key) > throughHlc && record.isLive(0)) {
                 LoggedEntry.replayChunk(record.value(), late);
+            } else if (CommitVersions.isKey(key) && record.isLive(0)) {
+                late.maybeAdd(CommitVersions.read(record));
             }
         }
 

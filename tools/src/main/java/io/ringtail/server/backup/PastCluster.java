@@ -4,6 +4,7 @@ import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.replication.LoggedEntry;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.sloppy.CommitVersions;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.commitlog.CommitLogReplay;
@@ -108,7 +109,7 @@ public final class PastCluster implements Closeable {
         }
         try (RecordCursor merged = new MergingCursor(cursors)) {
             while (merged.next()) {
-                if (LoggedEntry.hlcOfChunk(merged.key()) == 0) {
+                if (LoggedEntry.hlcOfChunk(merged.key()) == 0 && !CommitVersions.isKey(merged.key())) {
                     into.record(merged.key(), merged.record());
                 }
             }
