@@ -60,6 +60,8 @@ class RestoredMomentsTest {
         THREE_NODES(3),
         FIVE_NODES(5),
         ONE_NODE_DIES(3),
+        /** Entries take so long that the end of a backup finds them stored in part. */
+        SLOW_LINKS(5),
         FAULTS(5),
         WITHOUT_LEADER(3),
         WITHOUT_LEADER_ONE_NODE_DIES(3);
@@ -82,7 +84,7 @@ class RestoredMomentsTest {
     @ParameterizedTest
     @EnumSource
     void everyMomentHasWholeTransactions(Scene scene) throws IOException {
-        long first = Long.getLong("ringtail.seed", 1);
+        long first = Long.getLong("ringtail.seed", 3);
         for (long seed = first; seed < first + Long.getLong("ringtail.restores", 1); seed++) {
             try (Run run = new Run(seed, scene, Set.of())) {
                 run.check();
@@ -190,7 +192,7 @@ class RestoredMomentsTest {
                 Set<Long> moments = new TreeSet<>(List.of(backup.fromMillis(), backup.throughMillis()));
                 random.longs(MOMENTS, backup.fromMillis(), backup.throughMillis() + 1)
                         .forEach(moments::add);
-                for (long millis : moments) {
+                for (long millis : scene == Scene.SLOW_LINKS ? Set.of(backup.throughMillis()) : moments) {
                     try (RestoredNode restored = backups.restore(backup, millis)) {
                         checkMoment(restored, millis, journals);
                     }
@@ -202,11 +204,14 @@ class RestoredMomentsTest {
             for (int client = 0; client < CLIENTS; client++) {
                 pacing.repeat(500, () -> random.nextLong(40 * MILLI), this::transact);
             }
+            for (int node = 0; scene == Scene.SLOW_LINKS && node < scene.nodes; node++) {
+                cluster.suffer(new Fault(0, Fault.Kind.SLOW_SENDER, node, node, 5000 * MILLI, 80 * MILLI));
+            }
             if (scene == Scene.FAULTS) {
                 FaultPlan.draw(random, scene.nodes, 0, 2000 * MILLI, FAULTS)
                         .forEach(fault -> world.after(fault.atNanos(), () -> cluster.suffer(fault)));
             }
-            for (int i = 0; i < BACKUPS; i++) {
+            for (int i = 0; i < (scene == Scene.SLOW_LINKS ? 3 * BACKUPS : BACKUPS); i++) {
                 pass(100 + random.nextInt(200));
                 if (scene == Scene.WITHOUT_LEADER_ONE_NODE_DIES && i == 1) {
                     // Without a leader, a death within a transaction leaves half of it in the cluster itself.

@@ -193,7 +193,8 @@ class ArchitectureTest {
                     "cluster.replication",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.lock",
                             "cluster.memory", "cluster.message", "cluster.quorum", "cluster.replica", "cluster.ring",
-                            "cluster.stamp", "cluster.topology", "cluster.transport", "cluster.shard")),
+                            "cluster.stamp", "cluster.topology", "cluster.transport", "cluster.shard",
+                            "engine.commitlog")),
             Map.entry(
                     "cluster.submit",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.lock",

@@ -85,7 +85,7 @@ final class ChunkRecords {
         boolean isChunk = key.database() == Key.HIDDEN_DATABASE
                 && key.size() - key.subkeyOffset() == SUBKEY_SIZE
                 && key.bytes()[key.subkeyOffset()] == SUBKEY_TAG;
-        return isChunk ? LogEntry.longAt(key.bytes(), key.subkeyOffset() + 1) : 0;
+        return isChunk ? ByteBuffer.wrap(key.bytes()).getLong(key.subkeyOffset() + 1) : 0;
     }
 
     void write(MessageWriter out) {
