@@ -5,7 +5,6 @@ import io.ringtail.simulation.check.FeedFollowsKeys;
 import io.ringtail.simulation.check.Violation;
 import io.ringtail.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,7 +69,6 @@ final class FeedClients implements StrictWorkload {
     private final String feedPrefix;
     private final boolean flushes;
     private final Set<String> keys = new TreeSet<>();
-    private final Set<String> expiring = new HashSet<>();
     private BooleanSupplier mayReset = () -> true;
     private boolean exists;
     private int nextNumber;
@@ -134,9 +132,6 @@ final class FeedClients implements StrictWorkload {
         int lifeMillis = 1 + random.nextInt(LIFE_MILLIS_MAX);
         int fillers = DocumentType.drawFillers(random);
         boolean isOther = random.nextInt(3) == 0;
-        if (family == Family.EXPIRING_FIELD || (family == Family.ONCE && isOther)) {
-            expiring.add(key);
-        }
         return switch (family) {
             case COUNTER -> "INCR " + key;
             case HASH_COUNTER ->
@@ -195,7 +190,6 @@ final class FeedClients implements StrictWorkload {
                         && states.size() == keys.size()
                         && !result.text().isEmpty()) {
                     feed = new FeedFollowsKeys(result.words(), FeedClients::valueOf);
-                    states.keySet().removeAll(isTimeInDoubt() ? expiring : Set.of());
                     differences = feed.checkLastEntries(states);
                 }
             }));
@@ -205,14 +199,6 @@ final class FeedClients implements StrictWorkload {
                 }
             });
         });
-    }
-
-    /** With several wrong clocks the median may step back, and nodes may disagree for good on what has expired. */
-    private boolean isTimeInDoubt() {
-        return world.machines().stream()
-                        .filter(machine -> machine.clock().wasEverWrong())
-                        .count()
-                > 1;
     }
 
     private static String valueOf(Map<String, String> entry) {

@@ -91,7 +91,7 @@ public final class ClusterNode implements RingView {
     private final Gossiper gossiper;
     private final Calls calls;
     private final NodeVersions versions;
-    private final NodeStanding standing;
+    final NodeStanding standing;
     private final ReplicaUpkeep upkeep;
     private final ControlMessages messages;
     private final NodeCatalog catalog;
@@ -219,7 +219,7 @@ public final class ClusterNode implements RingView {
         if (isMember() && !isAlone()) {
             clock.awaitComparison();
         }
-        leadership.start(this::isMember);
+        leadership.start(() -> refusal() == null);
         upkeep.startSyncing();
         standing.start();
     }

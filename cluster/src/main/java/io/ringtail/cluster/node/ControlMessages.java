@@ -57,6 +57,7 @@ final class ControlMessages implements TransportListener, GossipListener {
 
     @Override
     public void linkUp(long memberId) {
+        node.standing.linkUp(memberId);
         Membership begun = node.membership;
         if (begun != null) {
             begun.linkUp(memberId);
@@ -74,6 +75,11 @@ final class ControlMessages implements TransportListener, GossipListener {
 
     @Override
     public void memberDown(long memberId) {}
+
+    @Override
+    public void clockHeard() {
+        node.standing.clockHeard();
+    }
 
     @Override
     public void memberUp(long memberId) {

@@ -191,7 +191,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
      * sure of its clock. On the loop.
      */
     public boolean canServeAll() {
-        return node.clock().refusal() == null
+        return node.refusal() == null
+                && node.clock().refusal() == null
                 && node.leadership().leaderlessCount() == 0
                 && QuorumsInReach.ofAllPartitions(node.ring(), node.selfId(), reachability);
     }
@@ -249,6 +250,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     @Override
     public void linkUp(long memberId) {
+        node.standing.linkUp(memberId);
         linkListeners.forEach(listener -> listener.accept(memberId));
     }
 

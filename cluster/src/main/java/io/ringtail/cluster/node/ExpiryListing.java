@@ -1,5 +1,6 @@
 package io.ringtail.cluster.node;
 
+import io.ringtail.cluster.clock.AgreedClock;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.watch.Expiry;
@@ -39,6 +40,9 @@ final class ExpiryListing {
     /** When the listing last did not lag. */
     private long currentNanos;
 
+    /** The latest time that the clock has shown to the current watch. */
+    private long latestMillis;
+
     ExpiryListing(Store store, WallClock clock, Loop loop) {
         this.store = store;
         this.clock = clock;
@@ -67,6 +71,7 @@ final class ExpiryListing {
     private void restart(WatchedPrefixes wanted, long listedMillis) {
         stop();
         currentNanos = loop.nanoTime();
+        latestMillis = clock.millis();
         long beforeMillis = Math.min(listedMillis, clock.millis() - 1);
         list.expiriesListed(beforeMillis);
         KeyWatch begun = new KeyWatch(store, clock, loop, DEADLINE_BYTES_MAX, new Expiries(list, wanted));
@@ -83,6 +88,12 @@ final class ExpiryListing {
         // A late write may bring a deadline that has passed. That write is listed itself, so the time need not go back.
         long listedMillis = Math.max(of.reportedMillis(), list.listedExpiryMillis());
         long nowMillis = clock.millis();
+        if (nowMillis < latestMillis - AgreedClock.TOLERANCE_MILLIS) {
+            // The time has stepped back. Keys that were listed too early are alive, and have to be listed again.
+            restart(prefixes, Math.min(listedMillis, nowMillis - AgreedClock.TOLERANCE_MILLIS));
+            return;
+        }
+        latestMillis = Math.max(latestMillis, nowMillis);
         list.expiriesListed(Math.min(listedMillis, nowMillis));
         currentNanos = nowMillis - listedMillis < LAG_MILLIS ? loop.nanoTime() : currentNanos;
         if (loop.nanoTime() - currentNanos > LAGGING_NANOS_MAX && loop.offload(() -> giveUp(of, nowMillis))) {

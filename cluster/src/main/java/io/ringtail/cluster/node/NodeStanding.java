@@ -1,12 +1,15 @@
 package io.ringtail.cluster.node;
 
+import io.ringtail.cluster.clock.ClockReading;
 import io.ringtail.cluster.gossip.Gossiper;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.transport.Loop;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node may serve. It has to be a member, and a new member first compares its clock with those of the others.
+ * Whether a node may serve. It has to be a member, and after its start it first learns the time from the others.
  * The comparison goes on once a second. Confined to the control loop; any thread may ask the questions.
  */
 final class NodeStanding {
@@ -26,6 +29,21 @@ final class NodeStanding {
         }
     }
 
+    /** Whether a restarted member knows the time. Its clock may have been set to anything meanwhile. */
+    private enum Time {
+        /** Commands are refused, because a wrong clock would end keys early. */
+        AWAITED,
+        /** No member has answered. The node goes by its own clock until a link comes up. */
+        OWN,
+        KNOWN
+    }
+
+    private static final String TIME_AWAITED =
+            "CLUSTERDOWN this node's clock has not been compared with the other nodes' since it was started";
+
+    /** For so many looks a restarted member waits for a link, or for more clocks if none is confirmed. */
+    private static final int PATIENT_LOOKS = 20;
+
     private static final long CLOCK_PERIOD_MILLIS = 1000;
     private static final long FIRST_COMPARISON_PERIOD_MILLIS = 50;
     /**
@@ -42,6 +60,9 @@ final class NodeStanding {
     private volatile Standing standing = Standing.STRANGER;
     private volatile long clockAheadMillis;
     private int vainLooks;
+    private final AtomicReference<Time> time = new AtomicReference<>(Time.KNOWN);
+    private volatile boolean hasHadLink;
+    private int awaitingLooks;
     private boolean started;
     private boolean stopped;
 
@@ -50,6 +71,8 @@ final class NodeStanding {
         this.loop = loop;
         this.gossiper = gossiper;
         this.versions = versions;
+        gossiper.tell(node.agreedClock());
+        node.agreedClock().knownWhile(() -> time.get() != Time.AWAITED);
     }
 
     boolean isMember() {
@@ -58,7 +81,8 @@ final class NodeStanding {
 
     @Nullable
     String refusal() {
-        return standing.refusal;
+        Standing now = standing;
+        return now == Standing.MEMBER && time.get() == Time.AWAITED ? TIME_AWAITED : now.refusal;
     }
 
     long clockAheadMillis() {
@@ -82,7 +106,43 @@ final class NodeStanding {
     }
 
     void ringChanged(Ring ring) {
+        if (!started && !ring.hasOnly(node.selfId())) {
+            time.set(Time.AWAITED);
+        }
         standing = standing(ring);
+    }
+
+    /** A link has come up, so a quorum may be in reach before the time is known. For any thread. */
+    void linkUp(long memberId) {
+        if (time.get() != Time.KNOWN) {
+            hasHadLink = true;
+            time.compareAndSet(Time.OWN, Time.AWAITED);
+            loop.execute(() -> gossiper.askForTime(memberId));
+        }
+    }
+
+    void clockHeard() {
+        if (started
+                && !stopped
+                && node.agreedClock().certainty() != ClockReading.Certainty.CONFIRMED
+                && !awaitsMoreClocks()) {
+            agree();
+        }
+    }
+
+    /** The first clock that a node hears may be as wrong as its own, unless that clock is confirmed. */
+    private boolean awaitsMoreClocks() {
+        if (time.get() != Time.AWAITED || node.isAlone()) {
+            return false;
+        }
+        List<ClockReading> readings = gossiper.clockReadings();
+        return awaitingLooks < (readings.isEmpty() && hasHadLink ? VAIN_LOOKS_MAX : PATIENT_LOOKS)
+                && silentCount(readings) > 0
+                && readings.stream().noneMatch(each -> each.certainty() == ClockReading.Certainty.CONFIRMED);
+    }
+
+    private int silentCount(List<ClockReading> readings) {
+        return Math.max(0, node.ring().topology().members().size() - 1 - readings.size());
     }
 
     private Standing standing(Ring ring) {
@@ -100,26 +160,43 @@ final class NodeStanding {
             return;
         }
         versions.followVersions();
-        if (isUnsureOfClock() && !gossiper.hasComparedClocks() && vainLooks < VAIN_LOOKS_MAX) {
-            vainLooks++;
-            loop.schedule(this::compareClocks, FIRST_COMPARISON_PERIOD_MILLIS);
-            return;
+        boolean awaitsClocks = awaitsMoreClocks();
+        awaitingLooks++;
+        if (!awaitsClocks && gossiper.clockReadings().isEmpty() && time.compareAndSet(Time.AWAITED, Time.OWN)) {
+            hasHadLink = false;
         }
-        if (node.isAlone()) {
-            node.agreedClock().trustOwn();
+        if (time.get() != Time.AWAITED) {
+            awaitingLooks = 0;
+        }
+        if (awaitsClocks || (isUnsureOfClock() && !gossiper.hasComparedClocks() && vainLooks < VAIN_LOOKS_MAX)) {
+            vainLooks++;
         } else {
-            node.agreedClock().agreeWith(gossiper.clockBases());
+            agree();
+        }
+        boolean isEager = standing == Standing.STRANGER || standing == Standing.LET_IN || time.get() != Time.KNOWN;
+        loop.schedule(this::compareClocks, isEager ? FIRST_COMPARISON_PERIOD_MILLIS : CLOCK_PERIOD_MILLIS);
+    }
+
+    private void agree() {
+        List<ClockReading> readings = gossiper.clockReadings();
+        if (node.isAlone()) {
+            node.agreedClock().trustOwn(node.store().maxHlc() != 0);
+        } else {
+            node.agreedClock().agreeWith(readings, silentCount(readings));
         }
         long aheadMillis = gossiper.estimatedClockOffsetMillis();
-        node.clock().confirm(aheadMillis);
+        // A node that goes by its own clock is not ahead: the other clocks are behind.
+        boolean isRight = node.agreedClock().certainty() == ClockReading.Certainty.CONFIRMED
+                && node.agreedClock().correctionMillis() == 0;
+        node.clock().confirm(isRight ? 0 : aheadMillis);
         clockAheadMillis = aheadMillis;
+        if (node.isAlone() || !readings.isEmpty()) {
+            time.set(Time.KNOWN);
+        }
         if (standing == Standing.LET_IN) {
             node.settlement().hear();
             standing = Standing.MEMBER;
         }
-        loop.schedule(
-                this::compareClocks,
-                standing == Standing.STRANGER ? FIRST_COMPARISON_PERIOD_MILLIS : CLOCK_PERIOD_MILLIS);
     }
 
     /** Whether others are there to be heard before this node makes versions by its clock. */

@@ -78,6 +78,11 @@ public final class DataView {
         return section.nowMillis();
     }
 
+    /** Where a new lifetime begins: now, or at the later of two times that the members dispute. */
+    public long lifetimeStartMillis() {
+        return nowMillis() + clock.doubtMillis();
+    }
+
     public BulkWrites bulk() {
         return overlay.bulk;
     }
@@ -387,11 +392,7 @@ public final class DataView {
     }
 
     private void writeState(Key key, Record made) {
-        overlay.write(key, made, siblings.isWhole() && (!overlay.staysStaged() || !overlay.isAlone()));
-        if (!siblings.isWhole() && overlay.isAlone()) {
-            // The store keeps what was pruned from the context, and the next state has to be made of that.
-            overlay.commitEarly();
-        }
+        siblings.stage(overlay, key, made);
     }
 
     /** Says which records the command will read, so that they are fetched together. */

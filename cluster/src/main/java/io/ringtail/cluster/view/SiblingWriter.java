@@ -69,9 +69,19 @@ public final class SiblingWriter {
         sawAll = commit.maybeBury(key, state) || held == null;
     }
 
-    /** Whether what was made last has in it all that {@link #state} had: nothing of its context was pruned. */
-    boolean isWhole() {
-        return !pruned;
+    /** Writes what was made last. */
+    void stage(Overlay overlay, Key key, Record made) {
+        boolean isPrunedAlone = pruned && overlay.isAlone();
+        if (isPrunedAlone && !made.isCollection()) {
+            // The merge with the stored record would bring the pruned actors back, but a floor takes their place for
+            // good. It hides no write, because no other node can hold an older one.
+            made.hideAllThrough(made.minHlc() - 1, actor);
+        }
+        overlay.write(key, made, !pruned && (!overlay.staysStaged() || !overlay.isAlone()));
+        if (isPrunedAlone) {
+            // The store keeps what was pruned above the floor, and the next state has to be made of that.
+            overlay.commitEarly();
+        }
     }
 
     /**

@@ -145,6 +145,24 @@ class LocalSiblingsTest {
         close();
     }
 
+    @Test
+    void prunedActorsStayAwayFromTheStoredRecord() throws IOException {
+        seen[0] = new Record();
+        open();
+        for (int actor = 0; actor < Record.MAX_ACTORS + 6; actor++) {
+            nowMillis++;
+            comeFrom(1_000 + actor, 0, true, new Random(actor));
+            look(0, "actor " + actor);
+        }
+        store.flush();
+        write(() -> act(4, 0));
+        look(0, "after the write");
+
+        assertThat(record.causal().actorCount()).isLessThanOrEqualTo(Record.MAX_ACTORS);
+        assertThat(siblings(0)).isEqualTo(2);
+        close();
+    }
+
     private int siblings(int number) {
         return seen[number].isCausal() ? seen[number].causal().siblingCount() : 0;
     }

@@ -29,7 +29,7 @@ public final class StateReads {
     private static final int PAUSE_MILLIS_MAX = 500;
     private static final int SCANNED_KEYS = 2048;
 
-    /** The clocks of nodes differ by less, unless half of them are wrong. */
+    /** The clocks of nodes differ by less, once they have agreed on the time. */
     private static final long SKEW_MILLIS_MAX = 2_500;
 
     /** Within this time a node that has started learns the median of the clocks. */
@@ -107,7 +107,6 @@ public final class StateReads {
         List<Request> requests = names.stream()
                 .map(name -> StateCommand.request(name.key(), form))
                 .toList();
-        long askedMillis = node.agreedClock().millis();
         run(names.getFirst().key().database(), requests, read, replies -> {
             List<ChangedName> unread = new ArrayList<>();
             String failure = null;
@@ -119,10 +118,7 @@ public final class StateReads {
                     continue;
                 }
                 KeyState state = StateCommand.decode(name, replies.get(i));
-                if (state.expireAtMillis() != 0 && askedMillis - state.expireAtMillis() > SKEW_MILLIS_MAX) {
-                    // The clock of the key's leader is far behind, and all other keys would have to wait for it.
-                    states.add(new KeyState(name.key(), null, 0, 0, List.of(), state.expireAtMillis()));
-                } else if (isAboutToExpire(state)) {
+                if (isAboutToExpire(state)) {
                     unread.add(name);
                 } else {
                     states.add(state);

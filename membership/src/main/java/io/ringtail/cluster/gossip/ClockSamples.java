@@ -1,9 +1,13 @@
 package io.ringtail.cluster.gossip;
 
 import io.ringtail.cluster.clock.AgreedClock;
+import io.ringtail.cluster.clock.ClockReading;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest that each peer said of its wall clock. Pure; confined to one thread.
@@ -17,12 +21,16 @@ final class ClockSamples {
 
     private long[] baseMillis = new long[0];
     /** The latest sample of each peer whose answer came soon, so that its error is small. */
-    private long[] exactBaseMillis = new long[0];
+    private @Nullable ClockReading[] exact = new ClockReading[0];
 
     /** The samples by new indexes; one that was not there is negative in {@code oldIndexes}. */
     void rearrange(int[] oldIndexes) {
         baseMillis = rearranged(baseMillis, oldIndexes);
-        exactBaseMillis = rearranged(exactBaseMillis, oldIndexes);
+        @Nullable ClockReading[] before = exact;
+        exact = new ClockReading[oldIndexes.length];
+        for (int i = 0; i < oldIndexes.length; i++) {
+            exact[i] = oldIndexes[i] < 0 ? null : before[oldIndexes[i]];
+        }
     }
 
     private static long[] rearranged(long[] samples, int[] oldIndexes) {
@@ -30,15 +38,22 @@ final class ClockSamples {
     }
 
     /** The peer's clock stood at {@code peerMillis} about half way between the two times. */
-    void add(int peer, long peerMillis, long askedNanos, long answeredNanos) {
+    void add(int peer, long peerMillis, ToldTime agreed, long askedNanos, long answeredNanos) {
         baseMillis[peer] = peerMillis - (askedNanos + (answeredNanos - askedNanos) / 2) / NANOS_PER_MILLI;
         if (answeredNanos - askedNanos < AgreedClock.TOLERANCE_MILLIS * NANOS_PER_MILLI) {
-            exactBaseMillis[peer] = baseMillis[peer];
+            long agreedBase = baseMillis[peer] + agreed.millis() - peerMillis;
+            exact[peer] = new ClockReading(baseMillis[peer], agreedBase, agreed.certainty());
         }
     }
 
-    long[] exactBases(IntPredicate counts) {
-        return known(exactBaseMillis, counts);
+    List<ClockReading> readings(IntPredicate counts) {
+        List<ClockReading> readings = new ArrayList<>();
+        for (int peer = 0; peer < exact.length; peer++) {
+            if (exact[peer] instanceof ClockReading reading && counts.test(peer)) {
+                readings.add(reading);
+            }
+        }
+        return readings;
     }
 
     private static long[] known(long[] samples, IntPredicate counts) {

@@ -11,6 +11,9 @@ public interface GossipListener {
     /** A member that was down has been heard of again. */
     void memberUp(long memberId);
 
+    /** A member has told what its clock shows. */
+    default void clockHeard() {}
+
     /**
      * A peer, that need not be a member known here, goes by a topology newer than this node's. Called each time it is
      * heard, until this node's is as new.

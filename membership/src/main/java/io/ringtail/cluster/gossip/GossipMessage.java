@@ -33,7 +33,7 @@ record GossipMessage(
     static final int MAX_WANTED = 256;
 
     /** Later than any clock will be set by accident, early enough that sums do not overflow. */
-    private static final long MAX_WALL_MILLIS = 1L << 52;
+    static final long MAX_WALL_MILLIS = 1L << 52;
 
     /** How members are named in digests; its ordinal goes over the wire. */
     enum Form {

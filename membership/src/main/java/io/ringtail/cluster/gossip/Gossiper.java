@@ -1,5 +1,7 @@
 package io.ringtail.cluster.gossip;
 
+import io.ringtail.cluster.clock.AgreedClock;
+import io.ringtail.cluster.clock.ClockReading;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.gossip.GossipMessage.Digests;
 import io.ringtail.cluster.gossip.GossipMessage.Form;
@@ -8,6 +10,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transport.Calls;
@@ -87,6 +90,7 @@ public final class Gossiper {
     private final ClockSamples clocks = new ClockSamples();
     private final Suspicions suspicions;
     private final int refreshPhase;
+    private Supplier<ToldTime> time;
     private long incarnation;
     private SelfReport report = SelfReport.EMPTY;
     private int selfIndex = -1;
@@ -105,11 +109,24 @@ public final class Gossiper {
         suspicions = new Suspicions(options);
         incarnation = self.incarnation();
         around = surroundings;
+        time = () -> ToldTime.uncompared(surroundings.wallClock.millis());
         refreshPhase = around.random.nextInt(REFRESH_HEARTBEATS);
     }
 
     public void addListener(GossipListener listener) {
         listeners.add(listener);
+    }
+
+    /** Has answers tell the time that this node goes by. */
+    public void tell(AgreedClock clock) {
+        time = () -> new ToldTime(clock.millis(), clock.certainty());
+    }
+
+    /** Begins an exchange with a member out of turn, to hear its clock at once. */
+    public void askForTime(long memberId) {
+        if (running && selfIndex >= 0 && view.indexOf(memberId) >= 0) {
+            boolean ignored = exchange(memberId);
+        }
     }
 
     /** Begins with the rounds, the first within a period. */
@@ -293,7 +310,11 @@ public final class Gossiper {
             if (type != MessageType.GOSSIP_REPLY) {
                 throw new MalformedMessageException(type + " as the answer to GOSSIP");
             }
-            answered(memberId, GossipMessage.read(body, around.transport.version(memberId)), askedNanos);
+            int version = around.transport.version(memberId);
+            ToldTime agreed = version >= ProtocolVersion.AGREED_TIME ? ToldTime.read(body) : null;
+            GossipMessage news = GossipMessage.read(body, version);
+            answered(memberId, news, agreed == null ? ToldTime.uncompared(news.wallMillis()) : agreed, askedNanos);
+            listeners.forEach(GossipListener::clockHeard);
         }
 
         @Override
@@ -319,15 +340,19 @@ public final class Gossiper {
             GossipMessage reply = knowsTheSame
                     ? message(answer, answer.wanted(around.random))
                     : message(digestsOfAll(Form.NAMED), List.of(), List.of());
-            reply.write(Calls.beginReply(writer, MessageType.GOSSIP_REPLY, id), from.version());
+            Calls.beginReply(writer, MessageType.GOSSIP_REPLY, id);
+            if (from.version() >= ProtocolVersion.AGREED_TIME) {
+                time.get().write(writer);
+            }
+            reply.write(writer, from.version());
             from.send(writer.bytes(), 0, writer.size());
         }
     }
 
-    private void answered(long memberId, GossipMessage message, long askedNanos) {
+    private void answered(long memberId, GossipMessage message, ToldTime agreed, long askedNanos) {
         int index = view.indexOf(memberId);
         if (index >= 0) {
-            clocks.add(index, message.wallMillis(), askedNanos, around.loop.nanoTime());
+            clocks.add(index, message.wallMillis(), agreed, askedNanos, around.loop.nanoTime());
         }
         GossipAnswer answer = new GossipAnswer(view, Form.NAMED);
         take(memberId, message, answer);
@@ -496,9 +521,9 @@ public final class Gossiper {
                 index -> index != selfIndex && !suspicions.isSuspected(index));
     }
 
-    /** How far the wall clock of each live peer is ahead of this node's monotonic clock, in milliseconds. */
-    public long[] clockBases() {
-        return clocks.exactBases(index -> index != selfIndex && !suspicions.isSuspected(index));
+    /** What each live peer has last told of the time. */
+    public List<ClockReading> clockReadings() {
+        return clocks.readings(index -> index != selfIndex && !suspicions.isSuspected(index));
     }
 
     /** Whether anybody has said what its clock shows, since this node was started. */

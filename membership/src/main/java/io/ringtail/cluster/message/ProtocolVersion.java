@@ -101,6 +101,9 @@ public final class ProtocolVersion {
     /** From which on a proposal names the slots that were read from the leader's store alone. */
     public static final int TRUSTED_READS = 14;
 
+    /** From which on gossip tells the time that a node goes by. */
+    public static final int AGREED_TIME = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -382,7 +382,7 @@ public final class KeyWatch {
     }
 
     private synchronized @Nullable Deadline due(long nowMillis) {
-        return !isStopped && deadlines.first().millis() <= nowMillis ? deadlines.first() : null;
+        return !isStopped && deadlines.first().millis() <= nowMillis && clock.isKnown() ? deadlines.first() : null;
     }
 
     private synchronized @Nullable Deadline takeOverwritten() {

@@ -66,7 +66,7 @@ public final class Readiness {
         }
         String refusal = node.clock().refusal();
         if (refusal != null) {
-            return "a clock that can be relied on: " + refusal;
+            return "a clock and data that can be relied on: " + refusal;
         }
         List<String> missing = new ArrayList<>();
         for (Member member : node.ring().topology().members()) {

@@ -103,6 +103,11 @@ public final class NodeClock implements ReplicaClock {
         return wallClock.millis();
     }
 
+    /** See {@link WallClock#doubtMillis}. */
+    public long doubtMillis() {
+        return wallClock.doubtMillis();
+    }
+
     /** {@link #tick()} when the wall clock has been read already. */
     public long tick(long wallMillis) {
         reach(wallMillis);

@@ -2,10 +2,15 @@ package io.ringtail.simulation.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Placement;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import io.ringtail.simulation.Mending;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -50,18 +55,29 @@ class SloppyWritesTest {
     }
 
     @Test
-    void waitForAReplicaWhoseClockIsBehind() {
-        cutOff(true);
-        cluster.crash(0);
-        cluster.world.machines().getFirst().clock().jump(DAY_MILLIS);
-        cluster.restart(0);
-        cluster.runFor(12);
-        cluster.writeAll(ConsistencyLevel.QUORUM);
-        cutOff(false);
-        cluster.world
-                .machines()
-                .subList(1, 3)
-                .forEach(machine -> machine.clock().jump(DAY_MILLIS));
+    void waitForAReplicaThatFindsThemTooFarAhead() {
+        Record ahead = new Record()
+                .setValue(
+                        HybridLogicalClock.lastOf(cluster.node(0).clock().nowMillis() + DAY_MILLIS),
+                        7,
+                        0,
+                        new byte[] {'v'},
+                        0,
+                        1);
+        for (int i = 0; i < 24; i++) {
+            Key key = new Key().set(0, ("k" + i).getBytes(StandardCharsets.UTF_8));
+            Ring ring = cluster.node(0).ring();
+            long replica = ring.topology()
+                    .members()
+                    .get(ring.replicas(SLOPPY, key.token()).preference()[0])
+                    .id();
+            assertThat(cluster.node(replica == cluster.node(0).selfId() ? 1 : 0)
+                            .hints()
+                            .add(replica, key, ahead))
+                    .isTrue();
+        }
+        cluster.runFor(2);
+        cluster.world.machines().forEach(machine -> machine.clock().jump(DAY_MILLIS));
 
         assertAllAreThere();
     }

@@ -23,7 +23,7 @@ public final class ExpireTime {
         if (time <= 0) {
             throw invalid(command);
         }
-        return absolute(time, seconds, relative ? call.data().nowMillis() : 0, command);
+        return absolute(time, seconds, relative ? call.data().lifetimeStartMillis() : 0, command);
     }
 
     /** Whether an argument is {@code EX}, {@code PX}, {@code EXAT} or {@code PXAT}. */
@@ -39,7 +39,10 @@ public final class ExpireTime {
 
     /** When a key given such an argument ends; may be past, or negative. */
     static long ofCommand(Call call, int index, boolean seconds, boolean relative, String command) {
-        return absolute(call.integer(index), seconds, relative ? call.data().nowMillis() : 0, command);
+        long time = call.integer(index);
+        // A time that is not above zero deletes at once, whichever clock is right.
+        long nowMillis = time > 0 ? call.data().lifetimeStartMillis() : call.data().nowMillis();
+        return absolute(time, seconds, relative ? nowMillis : 0, command);
     }
 
     private static long absolute(long time, boolean seconds, long baseMillis, String command) {

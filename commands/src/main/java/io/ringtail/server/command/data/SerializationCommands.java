@@ -116,9 +116,9 @@ public final class SerializationCommands {
         Request request = call.request();
         DumpPayload payload =
                 DumpPayload.parse(request.array(), request.offset(3), request.size(3), call.limits()::checkValueSize);
-        long now = data.nowMillis();
-        long expireAtMillis = ttl == 0 || absolute ? ttl : ttl > Long.MAX_VALUE - now ? Long.MAX_VALUE : ttl + now;
-        if (expireAtMillis == 0 || expireAtMillis > now) {
+        long start = data.lifetimeStartMillis();
+        long expireAtMillis = ttl == 0 || absolute ? ttl : ttl > Long.MAX_VALUE - start ? Long.MAX_VALUE : ttl + start;
+        if (expireAtMillis == 0 || expireAtMillis > data.nowMillis()) {
             store(call, key, payload, expireAtMillis);
             call.changed(KeyEvent.RESTORE, 1);
         } else if (found) {
