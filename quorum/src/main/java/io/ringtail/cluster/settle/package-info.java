@@ -12,9 +12,12 @@
  *   <li><b>Whole.</b> All members are closed through this time, and afterwards the replica has compared all its data
  *       with every other replica. So it holds everything that any of them held up to this time, and nothing can be
  *       added. An older version that it lacks was superseded.
- *   <li><b>Settled.</b> All replicas of a partition are whole through this time. A tombstone up to this time hides
+ *   <li><b>Settled.</b> All members have announced to be whole through this time. A tombstone up to this time hides
  *       nothing any more, on any node.
  * </ol>
+ *
+ * <p>An old copy of a data directory breaks the third point. {@link io.ringtail.cluster.settle.CopyVerdict} says what
+ * such a copy has to drop.
  *
  * <p>None of this depends on correct clocks or on timeouts. A wrong clock, a member that is down, or a replica that
  * cannot be compared only delays the deletion.
