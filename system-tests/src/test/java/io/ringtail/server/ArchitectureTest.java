@@ -231,6 +231,7 @@ class ArchitectureTest {
             Map.entry(
                     "cluster.settle",
                     List.of("engine", "engine.compaction", "engine.record", "engine.resident", "engine.sstable",
+                            "cluster.message",
                             "cluster.clock", "cluster.flaw",
                             "cluster.gossip", "cluster.hint", "cluster.ring", "cluster.topology", "cluster.transport")),
             Map.entry(

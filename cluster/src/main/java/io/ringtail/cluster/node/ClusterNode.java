@@ -216,12 +216,9 @@ public final class ClusterNode implements RingView {
         begun.start();
         gossiper.start();
         upkeep.start();
-        if (isMember() && !isAlone()) {
-            clock.awaitComparison();
-        }
+        standing.start();
         leadership.start(() -> refusal() == null);
         upkeep.startSyncing();
-        standing.start();
     }
 
     /**
@@ -232,9 +229,7 @@ public final class ClusterNode implements RingView {
         return standing.clockAheadMillis();
     }
 
-    /**
-     * Ends what the control loop does, and gives the event loops' parts back. Nothing of the node is used afterwards.
-     */
+    /** Ends what the control loop does, and gives the event loops' parts back. The node is not used afterwards. */
     public void stop() {
         standing.stop();
         versions.stop();

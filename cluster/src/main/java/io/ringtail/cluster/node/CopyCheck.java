@@ -1,19 +1,28 @@
 package io.ringtail.cluster.node;
 
+import io.ringtail.cluster.antientropy.CatchUp;
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.gossip.Liveness;
+import io.ringtail.cluster.hint.HintStore;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.replica.NodeClock;
+import io.ringtail.cluster.replication.EntryLog;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.CopyVerdict;
 import io.ringtail.cluster.settle.Horizon;
 import io.ringtail.cluster.settle.HorizonReport;
+import io.ringtail.cluster.settle.Settlement;
 import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +31,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +70,22 @@ final class CopyCheck {
         PASSED
     }
 
-    private final ClusterNode node;
-    private final ClusterNode.Place place;
+    /** @param whenDropped told of the keys that may have been dropped, on any thread */
+    record Parts(
+            Store store,
+            HintStore hints,
+            EntryLog entries,
+            Loop loop,
+            StoreListener listener,
+            RingView ringView,
+            NodeClock clock,
+            Settlement settlement,
+            CatchUp catchUp,
+            Supplier<Liveness> liveness,
+            Consumer<TokenRanges> whenDropped) {}
+
+    private final Parts node;
+    private final long selfId;
     private final Store store;
     private final HorizonPoll poll;
     private final boolean beganAsCopy;
@@ -74,14 +99,14 @@ final class CopyCheck {
     private long askingSinceNanos;
     private boolean stopped;
 
-    CopyCheck(ClusterNode node, ClusterNode.Place place, Calls calls) {
+    CopyCheck(Parts node, NodeOptions options, Calls calls) {
         this.node = node;
-        this.place = place;
-        store = place.store();
-        poll = new HorizonPoll(node, calls);
+        store = node.store();
+        selfId = store.nodeId();
+        poll = new HorizonPoll(selfId, node.ringView(), calls);
         beganAsCopy = isCopy(store)
-                && node.options().protocolVersion() >= ProtocolVersion.HORIZONS
-                && !node.options().flaws().contains(Flaw.OLD_COPY_BELIEVED);
+                && options.protocolVersion() >= ProtocolVersion.HORIZONS
+                && !options.flaws().contains(Flaw.OLD_COPY_BELIEVED);
         if (beganAsCopy) {
             enter(Phase.ASKING);
         }
@@ -117,11 +142,11 @@ final class CopyCheck {
     /** Comes when the node has read its topology, and before it has heard of another. May block on the disk. */
     void start() {
         if (beganAsCopy) {
-            Ring ring = node.ring();
+            Ring ring = node.ringView().ring();
             copyEpoch = store.kept(KEPT_COPY_EPOCH) == 0 ? ring.epoch() : store.kept(KEPT_COPY_EPOCH);
             copyRing = ring.epoch() == copyEpoch ? ring : null;
-            askingSinceNanos = place.loop().nanoTime();
-            if (node.isAlone()) {
+            askingSinceNanos = node.loop().nanoTime();
+            if (ring.hasOnly(selfId)) {
                 enter(Phase.ALONE);
             } else {
                 keepCopyEpoch(copyEpoch);
@@ -136,14 +161,14 @@ final class CopyCheck {
 
     /** A node alone decides each epoch itself. So an epoch that it has skipped is from after its copy was made. */
     void beforeRing(Ring next) {
-        if (phase != Phase.ALONE || next.hasOnly(node.selfId())) {
+        if (phase != Phase.ALONE || next.hasOnly(selfId)) {
             return;
         }
-        Topology last = node.ring().topology();
+        Topology last = node.ringView().ring().topology();
         if (next.topology().clusterId() == last.clusterId() && next.epoch() > last.epoch() + 1) {
-            askingSinceNanos = place.loop().nanoTime();
+            askingSinceNanos = node.loop().nanoTime();
             enter(Phase.ASKING);
-            node.upkeep().catchUp.beginAnew();
+            node.catchUp().beginAnew();
         } else {
             enter(Phase.PASSED);
         }
@@ -153,9 +178,9 @@ final class CopyCheck {
         if (stopped) {
             return;
         }
-        place.loop().schedule(this::tick, isQuarantined() ? QUARANTINE_PERIOD_MILLIS : PERIOD_MILLIS);
-        Ring ring = node.ring();
-        if (ring.topology().indexOf(node.selfId()) < 0 || phase == Phase.DROPPING) {
+        node.loop().schedule(this::tick, isQuarantined() ? QUARANTINE_PERIOD_MILLIS : PERIOD_MILLIS);
+        Ring ring = node.ringView().ring();
+        if (ring.topology().indexOf(selfId) < 0 || phase == Phase.DROPPING) {
             return;
         }
         if (isQuarantined()) {
@@ -164,8 +189,8 @@ final class CopyCheck {
             poll.poll(ring.topology(), false)
                     .values()
                     .forEach(each -> node.settlement().heardOf(each.horizon()));
-        } else if (node.amnesia().isNone()) {
-            boolean ignored = place.loop().offload(() -> keepCopyEpoch(0));
+        } else if (node.catchUp().amnesia().isNone()) {
+            boolean ignored = node.loop().offload(() -> keepCopyEpoch(0));
         }
     }
 
@@ -177,17 +202,17 @@ final class CopyCheck {
         try {
             store.keep(Map.of(KEPT_COPY_EPOCH, epoch));
         } catch (IOException e) {
-            place.storeListener().backgroundFailure("noting the age of a copy", e);
+            node.listener().backgroundFailure("noting the age of a copy", e);
         }
     }
 
     private void judge(Ring ring, Map<Long, HorizonReport> reports) {
         boolean haveAllReported = reports.size() == ring.topology().members().size() - 1;
-        if (!haveAllReported && place.loop().nanoTime() - askingSinceNanos < PATIENCE_NANOS) {
+        if (!haveAllReported && node.loop().nanoTime() - askingSinceNanos < PATIENCE_NANOS) {
             return;
         }
-        CopyVerdict verdict = new CopyVerdict(
-                ring, node.selfId(), new Horizon(node.settlement().keptWhole(), copyEpoch), reports);
+        CopyVerdict verdict =
+                new CopyVerdict(ring, selfId, new Horizon(node.settlement().keptWhole(), copyEpoch), reports);
         // Without any report, even the copy's topology may be outdated.
         if (!haveAllReported && (reports.isEmpty() || !verdict.isConclusive())) {
             enter(verdict.isOutdated() ? Phase.ASKING : Phase.WAITING);
@@ -195,7 +220,7 @@ final class CopyCheck {
             enter(Phase.PASSED);
         } else {
             enter(Phase.DROPPING);
-            if (!place.loop().offload(() -> drop(verdict), this::dropped)) {
+            if (!node.loop().offload(() -> drop(verdict), this::dropped)) {
                 dropped(false);
             }
         }
@@ -205,7 +230,7 @@ final class CopyCheck {
         if (isDone) {
             enter(Phase.PASSED);
         } else {
-            place.loop().schedule(() -> enter(Phase.ASKING), PERIOD_MILLIS);
+            node.loop().schedule(() -> enter(Phase.ASKING), PERIOD_MILLIS);
         }
     }
 
@@ -214,11 +239,11 @@ final class CopyCheck {
         TokenRanges ranges = new TokenRanges.Builder().add(0, -1).build().only(verdict::drops);
         try {
             store.keep(Map.of(KEPT_COPY_EPOCH, copyEpoch));
-            if (verdict.latest().hlc() > node.settledTimes().closed()) {
+            if (verdict.latest().hlc() > node.settlement().said().closed()) {
                 // The node has closed again after the copy was made, which it does only without hints.
-                place.hints().dropRecords(verdict::drops);
+                node.hints().dropRecords(verdict::drops);
             }
-            node.leadership().log.forgetFinished(verdict.latest().hlc(), verdict::dropsAnyOf);
+            node.entries().forgetFinished(verdict.latest().hlc(), verdict::dropsAnyOf);
             long ignored = store.append();
             store.awaitDurable();
             store.flush();
@@ -230,10 +255,10 @@ final class CopyCheck {
             node.settlement().keepCleanedFor(verdict.latest());
             return true;
         } catch (IOException | UncheckedIOException e) {
-            place.storeListener().backgroundFailure("dropping the data of an old copy", new IOException(e));
+            node.listener().backgroundFailure("dropping the data of an old copy", new IOException(e));
             return false;
         } finally {
-            node.upkeep().discarded(ranges);
+            node.whenDropped().accept(ranges);
         }
     }
 
@@ -244,10 +269,10 @@ final class CopyCheck {
         body.finish();
         // What the asker has announced in its former life could still move the horizon after this answer.
         boolean isTooEarly = isForVerdict
-                && node.liveness().states().stream()
+                && node.liveness().get().states().stream()
                         .anyMatch(state -> state.id() == from.memberId()
                                 && state.report().settled().whole() != 0);
-        Ring ring = node.ring();
+        Ring ring = node.ringView().ring();
         boolean isCopy = isBehind();
         MessageWriter out = Calls.beginReply(new MessageWriter(), MessageType.HORIZON_REPLY, id);
         new HorizonReport(
@@ -278,7 +303,7 @@ final class CopyCheck {
 
     private boolean holds(Ring ring, String prefix, int partition) {
         Topology topology = ring.topology();
-        int self = topology.indexOf(node.selfId());
+        int self = topology.indexOf(selfId);
         return self >= 0
                 && partition < topology.partitions()
                 && ring.replicasOf(Placement.keyspace(topology, prefix), partition)

@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.Horizon;
 import io.ringtail.cluster.settle.HorizonReport;
 import io.ringtail.cluster.topology.Member;
@@ -19,14 +20,16 @@ import java.util.TreeMap;
 final class HorizonPoll {
     private static final long ANSWER_MILLIS = 1_000;
 
-    private final ClusterNode node;
+    private final long selfId;
+    private final RingView ringView;
     private final Calls calls;
     private final MessageWriter message = new MessageWriter();
     private final Map<Long, HorizonReport> reports = new TreeMap<>();
     private final Set<Long> awaited = new HashSet<>();
 
-    HorizonPoll(ClusterNode node, Calls calls) {
-        this.node = node;
+    HorizonPoll(long selfId, RingView ringView, Calls calls) {
+        this.selfId = selfId;
+        this.ringView = ringView;
         this.calls = calls;
     }
 
@@ -41,7 +44,7 @@ final class HorizonPoll {
                         || (isForVerdict && each.getValue().epoch() != topology.epoch()));
         for (Member member : topology.members()) {
             long id = member.id();
-            if (id == node.selfId() || reports.containsKey(id) || awaited.contains(id)) {
+            if (id == selfId || reports.containsKey(id) || awaited.contains(id)) {
                 continue;
             }
             if (calls.version(id) >= ProtocolVersion.HORIZONS) {
@@ -66,8 +69,8 @@ final class HorizonPoll {
         awaited.remove(memberId);
         HorizonReport report = HorizonReport.read(body);
         reports.put(memberId, report);
-        if (report.epoch() > node.ring().epoch()) {
-            node.heardOfEpoch(memberId, report.epoch());
+        if (report.epoch() > ringView.ring().epoch()) {
+            ringView.heardOfEpoch(memberId, report.epoch());
         }
     }
 }

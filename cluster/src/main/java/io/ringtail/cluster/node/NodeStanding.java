@@ -91,6 +91,9 @@ final class NodeStanding {
 
     void start() {
         started = true;
+        if (isMember() && !node.isAlone()) {
+            node.clock().awaitComparison();
+        }
         compareClocks();
     }
 

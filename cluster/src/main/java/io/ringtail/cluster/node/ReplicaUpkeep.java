@@ -89,7 +89,6 @@ final class ReplicaUpkeep {
         boolean hasAmnesia = (store.mayHaveForgotten() || CopyCheck.isCopy(store))
                 && !options.flaws().contains(Flaw.AMNESIA_IGNORED);
         catchUp = new CatchUp(selfId, store, hasAmnesia ? Amnesia.TOTAL : Amnesia.NONE, place.storeListener());
-        copyCheck = new CopyCheck(node, place, calls);
         times = new SettledTimes(options.maxDriftMillis(), options.flaws());
         place.hints().ageOnlyWhile(() -> clock.refusal() == null);
         place.hints().oweWhile(this::isSloppy, () -> node.ring().topology().hasSloppyKeyspace());
@@ -99,7 +98,7 @@ final class ReplicaUpkeep {
         hintDelivery = new HintDelivery(
                 place.hints(),
                 place.loop(),
-                (target, batch, told) -> !copyCheck.isQuarantined() && hintWrites.send(target, batch, told),
+                (target, batch, told) -> !isQuarantined() && hintWrites.send(target, batch, told),
                 id -> place.transport().isResponsive(id) && !gossiper.isDown(id),
                 options.flaws(),
                 place.storeListener());
@@ -111,12 +110,25 @@ final class ReplicaUpkeep {
                 new BookkeepersClock(),
                 place.loop(),
                 // A copy must not become whole, or learn a horizon, before it has been checked.
-                () -> copyCheck.isQuarantined()
-                        ? List.of()
-                        : gossiper.liveness().states(),
+                () -> isQuarantined() ? List.of() : gossiper.liveness().states(),
                 this::timesChanged,
                 options.repair().graceMillis(),
                 place.storeListener());
+        copyCheck = new CopyCheck(
+                new CopyCheck.Parts(
+                        store,
+                        place.hints(),
+                        leadership.log,
+                        place.loop(),
+                        place.storeListener(),
+                        node,
+                        clock,
+                        settlement,
+                        catchUp,
+                        gossiper::liveness,
+                        this::discarded),
+                options,
+                calls);
         antiEntropy = new AntiEntropy(
                 selfId,
                 store,
@@ -145,6 +157,10 @@ final class ReplicaUpkeep {
 
     private ShardLoop firstLoop() {
         return node.dataLoops().getFirst().leaders().at;
+    }
+
+    private boolean isQuarantined() {
+        return copyCheck.isQuarantined();
     }
 
     private void timesChanged() {
@@ -258,7 +274,7 @@ final class ReplicaUpkeep {
         }
     }
 
-    void discarded(TokenRanges ranges) {
+    private void discarded(TokenRanges ranges) {
         antiEntropy.discarded(ranges);
         for (int i = 0; i < ranges.count(); i++) {
             leadership.stamps.discarded(ranges.first(i), ranges.last(i));
