@@ -1,13 +1,11 @@
 package io.ringtail.simulation.old;
 
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.protocol.client.Reply;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -103,10 +101,12 @@ final class ModelClient {
     /** Also proves that a scan meets just the keys that exist. */
     void compareScan(int index, List<String> keys) {
         long nowMillis = cluster.nowMillis();
-        CompletableFuture<Optional<List<String>>> walked = new CompletableFuture<>();
-        cluster.node(index).walk(ConsistencyLevel.QUORUM, met -> walked.complete(Optional.ofNullable(met)));
-        cluster.await("a scan ends", walked::isDone);
-        List<String> met = walked.join().orElseThrow(() -> new BrokenPromise("HealedClusterServes", "a scan", "fails"));
+        // Of the commands that scan, only a script gets a thread in the simulation.
+        Reply reply = requester.ask(cluster.node(index), List.of("EVAL return(redis.call('KEYS','*')) 0")).getFirst();
+        if (reply instanceof Reply.Failure failure) {
+            throw new BrokenPromise("HealedClusterServes", "a scan", failure.text());
+        }
+        List<String> met = Requester.words(Probe.text(reply));
         for (String key : keys) {
             boolean exists = model.get(key, nowMillis) != null;
             // The pointer of a hash outlives the hash's last field, until its inode is collected.
