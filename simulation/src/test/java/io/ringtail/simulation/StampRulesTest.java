@@ -66,6 +66,36 @@ final class StampRulesTest {
     }
 
     @Test
+    void aFollowerConfirmsWhatItsLeaderHasReadAlone() {
+        needs(Flaw.TRUSTED_READ_UNCONFIRMED, "41 41 42", "nil nil 1", (stage, keys) -> {
+            List<String> reads = List.of("EVAL return(redis.call('GET',KEYS[1])) 1 ", "GETDEL ", "INCR ");
+            List<String> replies = new ArrayList<>();
+            for (int i = 0; i < reads.size(); i++) {
+                stage.awaitSync();
+                stage.lose((from, to, type) -> to == A && (type == WRITE || type == MessageType.CONFIRM));
+                assertThat(stage.ask(B, WEAK + "SET " + keys.get(i) + " 41")).isEqualTo("OK");
+                stage.pass(2);
+                replies.add(stage.ask(A, reads.get(i) + keys.get(i)));
+                stage.lose((from, to, type) -> false);
+            }
+            return String.join(" ", replies);
+        });
+    }
+
+    @Test
+    void aFollowerThatIsOutOfSyncStillMakesAMajority() {
+        String reply = play(Set.of(), (stage, keys) -> {
+            stage.lose((from, to, type) -> from == B && type == MessageType.STAMPS);
+            stage.crash(B, 10);
+            stage.pass(3000);
+            stage.cut(C, A, true);
+            return stage.ask(A, "INCR " + keys.getFirst());
+        });
+
+        assertThat(reply).isEqualTo("1");
+    }
+
+    @Test
     void aCountStopsAtAGap() {
         needs(Flaw.GAP_IGNORED, "1", "nil", (stage, keys) -> {
             keepBehind(stage, C);

@@ -34,8 +34,10 @@ public final class EqualStamps implements EqualSlots {
     public void find(long memberId, BitSet slots, Consumer<BitSet> told) {
         StampLayout layout = at.node.stamps.layout();
         List<SlotStamp> asked = new ArrayList<>();
-        slots.stream().forEach(slot -> layout.forEachOf(slot, asked::add));
-        asked.removeIf(stamp -> !layout.isReplicated(stamp));
+        if (layout.coversAll()) {
+            slots.stream().forEach(slot -> layout.forEachOf(slot, asked::add));
+            asked.removeIf(stamp -> !layout.isReplicated(stamp));
+        }
         boolean isAsked = layout.coversAll()
                 && StampQuery.ask(at.calls, memberId, layout, asked, answer -> {
                     if (answer == null) {

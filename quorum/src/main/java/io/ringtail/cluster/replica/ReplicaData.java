@@ -1,5 +1,6 @@
 package io.ringtail.cluster.replica;
 
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.settle.SettledTimes;
@@ -99,12 +100,17 @@ public final class ReplicaData implements AutoCloseable {
         long horizon = times.horizon();
         boolean isDead = horizon != 0
                 && Long.compareUnsigned(state.maxHlc(), horizon) <= 0
-                && Long.compareUnsigned(times.forgottenThrough(state), horizon) <= 0
+                && !isLive(state, HybridLogicalClock.millis(horizon) - times.expiryDriftMillis())
                 && !flaws.contains(Flaw.LIFE_WITHOUT_FLOOR);
         if (isDead) {
             Remains.bury(state, horizon);
         }
         return isDead;
+    }
+
+    /** Leaves the record showing the time that its command has asked about. */
+    private static boolean isLive(Record record, long millis) {
+        return (record.hasEnds() ? new Record().merge(record) : record).isLive(millis);
     }
 
     public UnappliedKeys unapplied() {

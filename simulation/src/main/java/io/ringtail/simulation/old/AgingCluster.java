@@ -117,6 +117,17 @@ final class AgingCluster implements AutoCloseable {
                 () -> running().stream().allMatch(node -> unfinished(node).isEmpty()));
     }
 
+    /** Waits until all replicas go by stamps. */
+    void awaitSync(Requester requester) {
+        await(
+                "all slots come into sync",
+                () -> running().stream()
+                        .allMatch(node -> Probe.text(requester
+                                        .ask(node, List.of("INFO cluster"))
+                                        .getFirst())
+                                .contains("cluster_slots_out_of_sync:0")));
+    }
+
     private List<String> unfinished(SimulatedNode node) {
         if (!node.isReady() || node.epoch() != running().getFirst().epoch() || !node.isSettled()) {
             return List.of("members change");

@@ -64,10 +64,19 @@ final class Edits {
             case 5 ->
                 random.nextBoolean()
                         ? edit(model, key, value.endingAt(0), List.of("PERSIST " + key))
-                        : add(model, key, ModelValue.empty(ValueType.STRING));
+                        : setString(model, key);
             case 6, 7, 8 -> shrink(model, key, value, nowMillis);
             default -> grow(model, key, value);
         };
+    }
+
+    Edit grow(KeyModel model, String key, long nowMillis) {
+        ModelValue value = model.get(key, nowMillis);
+        return grow(model, key, value == null ? ModelValue.empty(nextType(model, key)) : value);
+    }
+
+    Edit setString(KeyModel model, String key) {
+        return add(model, key, ModelValue.empty(ValueType.STRING));
     }
 
     static Edit delete(KeyModel model, List<String> keys) {

@@ -59,6 +59,9 @@ record KeyModel(Map<String, ModelValue> values) {
             ModelValue value = get(key, nowMillis);
             long endMillis = value == null ? -2 : value.endMillis() == 0 ? -1 : value.endMillis();
             probes.addAll(lastType(key).probes(key, value == null ? List.of() : value.items()));
+            if (value == null) {
+                probes.addAll(List.of(Probe.of("LLEN " + key, "0"), Probe.of("ZCARD " + key, "0")));
+            }
             probes.add(Probe.of("TYPE " + key, value == null ? "none" : value.type().title));
             probes.add(Probe.of("PEXPIRETIME " + key, Long.toString(endMillis)));
         }

@@ -13,14 +13,15 @@ import java.util.stream.Stream;
 final class KeyPool {
     private static final String SIBLINGS = "siblings:";
     private static final String SLOPPY = "sloppy:";
-    private static final int[] REPLICATION_FACTORS = {1, 2, 3, 3, 3, 3, 3, 5};
+    private static final int[] REPLICATION_FACTORS = {1, 1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 5};
 
     final int replicationFactor;
     final List<String> all;
     final List<String> strict;
 
-    KeyPool(RandomGenerator random) {
-        replicationFactor = REPLICATION_FACTORS[random.nextInt(REPLICATION_FACTORS.length)];
+    KeyPool(RandomGenerator random, int firstNodes) {
+        // Only with few replicas do partitions leave a single node as it gets peers.
+        replicationFactor = REPLICATION_FACTORS[random.nextInt(firstNodes == 1 ? 4 : REPLICATION_FACTORS.length)];
         // The names differ from run to run, and so do their partitions.
         int run = random.nextInt(1000);
         all = Stream.of(

@@ -21,6 +21,8 @@ public enum Milestone {
     CUT_OFF,
     /** A node becomes a replica of a key for the second time. */
     PARTITION_RETURNED,
+    /** Partitions have changed elsewhere, and return without a record that would tell of it. */
+    EMPTY_PARTITION_RETURNED,
     /** A machine that has left joins again, with an empty disk. */
     MACHINE_RETURNED,
     SHRUNK_TO_ONE,

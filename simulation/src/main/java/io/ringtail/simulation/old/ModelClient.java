@@ -102,7 +102,9 @@ final class ModelClient {
     void compareScan(int index, List<String> keys) {
         long nowMillis = cluster.nowMillis();
         // Of the commands that scan, only a script gets a thread in the simulation.
-        Reply reply = requester.ask(cluster.node(index), List.of("EVAL return(redis.call('KEYS','*')) 0")).getFirst();
+        Reply reply = requester
+                .ask(cluster.node(index), List.of("EVAL return(redis.call('KEYS','*')) 0"))
+                .getFirst();
         if (reply instanceof Reply.Failure failure) {
             throw new BrokenPromise("HealedClusterServes", "a scan", failure.text());
         }

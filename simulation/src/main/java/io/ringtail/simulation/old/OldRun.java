@@ -18,6 +18,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,10 +34,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class OldRun {
     private static final int NODES_MAX = 7;
-    private static final int[] FIRST_NODES = {1, 1, 2, 3, 3, 3, 3, 4, 5, 7};
-    private static final int EPISODES = 4;
+    private static final int[] FIRST_NODES = {1, 1, 1, 1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, 7};
+    private static final int EPISODES_MAX = 3;
     private static final int EDITS_MAX = 30;
     private static final int RESTORES = 3;
+    private static final int BACKED_UP_EDITS = 8;
+
+    /** In this time the others replace a leader that is lost. */
+    private static final int ELECTION_MILLIS = 1_500;
+
     private static final int SLEEP_DAYS_MAX = 90;
 
     /** Of so many replicas one may be away. */
@@ -63,14 +70,14 @@ final class OldRun {
         world = new SimulatedWorld(seed);
         random = world.newRandom();
         journal = new Journal(world);
-        pool = new KeyPool(random);
+        firstNodes = options.nodes() == 0 ? FIRST_NODES[random.nextInt(FIRST_NODES.length)] : options.nodes();
+        pool = new KeyPool(random, firstNodes);
         cluster = new AgingCluster(world, journal, pool.keyspaces(), options.flaws());
         requester = new Requester(world);
         client = new ModelClient(cluster, requester, journal);
         edits = new Edits(world.newRandom());
         lives = new Lives(cluster, journal);
         flaws = options.flaws();
-        firstNodes = options.nodes() == 0 ? FIRST_NODES[random.nextInt(FIRST_NODES.length)] : options.nodes();
     }
 
     Set<Milestone> reached() {
@@ -119,14 +126,22 @@ final class OldRun {
             cluster.join();
         }
         heal();
-        for (int i = 0; i < EPISODES; i++) {
+        int episodes = 1 + random.nextInt(EPISODES_MAX);
+        if (firstNodes == 1 && random.nextInt(3) != 0) {
+            excursion();
+            episodes--;
+        } else if (firstNodes == TOLERANT_REPLICAS && toleratesAbsence() && random.nextInt(5) == 0) {
+            emptyExcursion();
+            episodes--;
+        }
+        for (; episodes > 0; episodes--) {
             switch (random.nextInt(10)) {
-                case 0, 1, 2 -> secondLife();
-                case 3 -> restart(drawNode());
-                case 4 -> cutOff(drawNode());
-                case 5, 6 -> excursion();
-                case 7 -> resize();
-                case 8 -> startOnOldCopy();
+                case 0 -> secondLife();
+                case 1, 2 -> restart(drawNode());
+                case 3 -> cutOff(drawNode());
+                case 4 -> excursion();
+                case 5 -> resize();
+                case 6, 7 -> startOnOldCopy();
                 default -> restoreBackup();
             }
         }
@@ -181,20 +196,27 @@ final class OldRun {
 
     private void cutOff(int index) throws IOException {
         if (toleratesAbsence()) {
-            journal.reach(Milestone.CUT_OFF);
-            cluster.cutOff(index, true);
-            trouble = new Trouble(List.of(index), () -> cluster.cutOff(index, false));
+            beginCut(index);
             workWithout(index);
         }
     }
 
-    /** The member is read as soon as it is back, before hints and anti-entropy hide what it believes. */
+    private void beginCut(int index) {
+        journal.reach(Milestone.CUT_OFF);
+        cluster.cutOff(index, true);
+        trouble = new Trouble(List.of(index), () -> cluster.cutOff(index, false));
+    }
+
     private void workWithout(int index) throws IOException {
         if (toleratesAbsence()) {
-            // The others notice the loss, so that few commands have an unknown outcome.
-            cluster.pass(random.nextInt(400));
+            cluster.pass(random.nextInt(ELECTION_MILLIS));
             work();
         }
+        readOnReturn(index);
+    }
+
+    /** The member is read as soon as it is back, before hints and anti-entropy hide what it believes. */
+    private void readOnReturn(int index) {
         endTrouble();
         client.compare(index, pool.strict);
         heal();
@@ -207,17 +229,50 @@ final class OldRun {
 
     /** Partitions go to new members, change there, and return. */
     private void excursion() throws IOException {
-        if (random.nextBoolean()) {
-            work();
+        // Collections that are changed again and again become resident.
+        for (int i = 0; i < 3; i++) {
+            forEachKey(key -> edits.grow(client.model(), key, cluster.nowMillis()));
         }
         List<Integer> added = grow(Math.min(1 + random.nextInt(3), NODES_MAX - cluster.size()));
         work();
-        if (random.nextBoolean()) {
+        if (random.nextInt(4) != 0) {
             apply(Edits.delete(client.model(), pool.strict));
             rest();
+            compactAll();
         }
         shrink(added);
         cutOff(drawNode());
+    }
+
+    /**
+     * The same with nothing to move in either direction, so that no write tells a node that its memory of a slot is
+     * outdated. No read does either, until a member has missed writes.
+     */
+    private void emptyExcursion() throws IOException {
+        cluster.awaitSync(requester);
+        List<Integer> added = Stream.generate(cluster::join).limit(2).toList();
+        heal();
+        cluster.awaitSync(requester);
+        forEachKey(key -> edits.setString(client.model(), key));
+        forEachKey(key -> Edits.delete(client.model(), List.of(key)));
+        rest();
+        compactAll();
+        added.forEach(cluster::beginLeave);
+        added.forEach(cluster::endLeave);
+        heal();
+        journal.reach(Milestone.EMPTY_PARTITION_RETURNED);
+        int index = drawNode();
+        beginCut(index);
+        cluster.pass(ELECTION_MILLIS);
+        forEachKey(key -> edits.setString(client.model(), key));
+        readOnReturn(index);
+    }
+
+    private void forEachKey(Function<String, Edit> editOf) {
+        for (String key : pool.strict) {
+            Edit edit = editOf.apply(key);
+            client.apply(drawNode(), edit, edit.transaction(), this::heal);
+        }
     }
 
     private void resize() throws IOException {
@@ -290,17 +345,20 @@ final class OldRun {
     private void restoreBackup() throws IOException {
         work();
         PastModels past = new PastModels(world, cluster, journal, pool.strict, flaws);
-        for (int i = 0; i < EDITS_MAX; i++) {
+        AtomicBoolean isWorking = new AtomicBoolean(true);
+        requester.writeBeside(cluster.node(drawNode()), isWorking::get);
+        for (int i = 0; i < BACKED_UP_EDITS; i++) {
             long fromMillis = cluster.nowMillis();
             KeyModel before = client.model();
             Edit edit = drawEdit();
-            apply(edit);
+            apply(edit, edit.commands().size() > 1 && random.nextBoolean() ? edit.script(true) : edit.transaction());
             if (!client.model().equals(edit.result())) {
                 // The edit has met an expiry or has failed, so the states in between are not known.
                 break;
             }
             past.add(fromMillis, cluster.nowMillis(), before, edit.result());
         }
+        isWorking.set(false);
         past.restoreSome(random, RESTORES);
     }
 
@@ -355,12 +413,12 @@ final class OldRun {
     }
 
     private void apply(Edit edit) {
+        apply(edit, random.nextInt(8) == 0 ? edit.script(random.nextInt(8) == 0) : edit.transaction());
+    }
+
+    private void apply(Edit edit, List<String> requests) {
         lives.before(client.model(), edit);
-        client.apply(
-                drawNode(),
-                edit,
-                random.nextInt(8) == 0 ? edit.script(random.nextInt(4) == 0) : edit.transaction(),
-                this::heal);
+        client.apply(drawNode(), edit, requests, this::heal);
         if (random.nextInt(4) == 0) {
             client.compare(drawNode(), edit.keys());
         }
@@ -371,6 +429,12 @@ final class OldRun {
         journal.reach(Milestone.FLUSHED);
         cluster.node(index).store().flush();
         client.compare(index, usableKeys());
+    }
+
+    private void compactAll() throws IOException {
+        for (int index : cluster.indexes()) {
+            compact(index);
+        }
     }
 
     private void compact(int index) throws IOException {

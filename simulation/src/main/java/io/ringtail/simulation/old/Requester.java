@@ -9,10 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Sends a pipeline to a node, and lets the world run until its replies have come. Confined to the world's thread. */
 final class Requester {
+    /** One for each event loop of a node. */
+    private static final int CONNECTIONS = 2;
+
+    private static final long BESIDE_PAUSE_NANOS = 4_000_000;
     private static final long STEP_NANOS = 200_000;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final Set<String> OF_TROUBLE =
@@ -34,7 +39,7 @@ final class Requester {
     List<Reply> ask(SimulatedNode node, List<String> commands) {
         List<Reply> replies = new ArrayList<>();
         List<List<String>> requests = commands.stream().map(Requester::words).toList();
-        Entrance entrance = node.entrance(pipelineCount++ % 2);
+        Entrance entrance = node.entrance(pipelineCount++ % CONNECTIONS);
         entrance.loop().arrive(0, () -> entrance.pipeline(ConsistencyLevel.QUORUM, requests, replies::add));
         commandCount += commands.size();
         for (long until = world.nowNanos() + PATIENCE_NANOS; replies.size() < commands.size(); ) {
@@ -44,6 +49,20 @@ final class Requester {
             world.runUntil(world.nowNanos() + STEP_NANOS);
         }
         return replies;
+    }
+
+    /** Has another client write a key outside the model, so that the hybrid clock goes on during a long script. */
+    void writeBeside(SimulatedNode node, BooleanSupplier goesOn) {
+        if (goesOn.getAsBoolean()) {
+            Entrance entrance = node.entrance(CONNECTIONS);
+            entrance.loop()
+                    .arrive(
+                            BESIDE_PAUSE_NANOS,
+                            () -> entrance.pipeline(
+                                    ConsistencyLevel.QUORUM,
+                                    List.of(words("SET beside 1")),
+                                    _ -> writeBeside(node, goesOn)));
+        }
     }
 
     static List<String> words(String command) {

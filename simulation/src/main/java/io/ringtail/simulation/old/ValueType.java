@@ -91,8 +91,15 @@ enum ValueType {
             case HASH ->
                 List.of(
                         Probe.of("HLEN " + key, count),
-                    Probe.of("HPEXPIRETIME " + key + " FIELDS " + (items.size() + 1) + " none " + words(items, Item::name),
-                            "-2 " + words(items, item -> item.endMillis() == 0 ? "-1" : Long.toString(item.endMillis()))),
+                        Probe.of(
+                                "HPEXPIRETIME " + key + " FIELDS " + (items.size() + 1) + " none "
+                                        + words(items, Item::name),
+                                "-2 "
+                                        + words(
+                                                items,
+                                                item -> item.endMillis() == 0
+                                                        ? "-1"
+                                                        : Long.toString(item.endMillis()))),
                         Probe.unordered("HGETALL " + key, 2, words(items, item -> item.name() + " " + item.value())),
                         Probe.of("HMGET " + key + " none " + words(items, Item::name), words(items, Item::value)));
             case LIST ->

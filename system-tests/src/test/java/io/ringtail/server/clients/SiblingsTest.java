@@ -63,6 +63,27 @@ class SiblingsTest {
         }
     }
 
+    @Test
+    void aWriteWithAnOldContextKeepsThePushesThatItHasNotSeen() throws IOException {
+        everywhere(clients -> {
+            WireClient client = clients.getFirst();
+            for (boolean isTransaction : List.of(false, true)) {
+                String key = "cart:pushed:" + isTransaction;
+                client.call("SET", key, "first");
+                String context = texts(client.call("RT.GET", key)).getFirst();
+                client.call("DEL", key);
+                for (int i = 0; i < 20; i++) {
+                    client.call(isTransaction && i == 15 ? "MULTI" : "PING");
+                    client.call("RPUSH", key, "item" + i);
+                }
+                client.call("RT.DEL", key, "CONTEXT", context);
+                client.call(isTransaction ? "EXEC" : "PING");
+
+                assertThat(texts(client.call("LRANGE", key, "0", "-1"))).hasSize(20);
+            }
+        });
+    }
+
     private static List<String> texts(Reply reply) {
         assertThat(reply).isInstanceOf(Reply.Array.class);
         List<String> texts = new ArrayList<>();

@@ -1,0 +1,47 @@
+package io.ringtail.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.simulation.old.OldRuns;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A short part of {@code ./ringtail simulate --old}. */
+final class OldRunsTest {
+    private static final int SEEDS = 40;
+
+    @Test
+    void oldClustersMatchTheModelAndReachEveryMilestone() {
+        OldRuns runs = new OldRuns();
+
+        SimulationResult bad = SeedRange.firstBad(1, SEEDS, seed -> runs.run(seed, SimulationOptions.DEFAULT), _ -> {});
+
+        assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
+        assertThat(runs.neverReached()).isEmpty();
+    }
+
+    @Test
+    void aSeedIsAHistory() {
+        assertThat(new OldRuns().run(2, SimulationOptions.DEFAULT).traceHash())
+                .isEqualTo(new OldRuns().run(2, SimulationOptions.DEFAULT).traceHash());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LIFE_WITHOUT_FLOOR, KeysMatchModel, 2",
+        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 23",
+        "TREE_OUTLIVES_PARTITION, KeysMatchModel, 15",
+        "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 9",
+        "OLD_COPY_BELIEVED, KeysMatchModel, 43"
+    })
+    void aFlawThatOnlyAgeShowsIsFoundInTheData(Flaw flaw, String checker, long knownSeed) {
+        SimulationOptions options = SimulationOptions.DEFAULT.withFlaws(Set.of(flaw));
+
+        SimulationResult bad = SeedRange.finding(knownSeed, seed -> new OldRuns().run(seed, options));
+
+        assertThat(bad.violations().getFirst().checker()).as(bad::report).isEqualTo(checker);
+    }
+}
