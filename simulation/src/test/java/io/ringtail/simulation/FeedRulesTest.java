@@ -61,6 +61,19 @@ class FeedRulesTest {
     }
 
     @Test
+    void aFieldThatReturnsWhenTheTimeStepsBackIsToldAgain() {
+        try (Stage stage = Stage.withSearch(1)) {
+            assertThat(stage.ask(0, CREATE)).isEqualTo("OK");
+            assertThat(stage.ask(0, "HSETEX k PX 2000 FIELDS 1 f v")).isEqualTo("1");
+            stage.pass(3_000);
+            stage.setClockAhead(0, -8_000);
+            stage.pass(9_000);
+
+            assertThat(events(stage, 0)).containsExactly("reset", "set k", "expired k", "set k", "expired k");
+        }
+    }
+
+    @Test
     void theLossOfOneDiskIsNoReset() {
         try (Stage stage = Stage.withSearch(4)) {
             List<Integer> nodes = byId(stage, 4);

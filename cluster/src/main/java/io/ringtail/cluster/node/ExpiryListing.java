@@ -29,6 +29,9 @@ final class ExpiryListing {
     /** The store keeps all expired values that are not listed yet, so the listing must not lag for ever. */
     private static final long LAGGING_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
+    /** Within this time all nodes follow a step of the agreed time. */
+    private static final long AGREEING_MILLIS = 3_000;
+
     private final Store store;
     private final WallClock clock;
     private final ChangeList list;
@@ -71,10 +74,11 @@ final class ExpiryListing {
     private void restart(WatchedPrefixes wanted, long listedMillis) {
         stop();
         currentNanos = loop.nanoTime();
-        latestMillis = clock.millis();
+        latestMillis = clock.isKnown() ? clock.millis() : 0;
         long beforeMillis = Math.min(listedMillis, clock.millis() - 1);
         list.expiriesListed(beforeMillis);
-        KeyWatch begun = new KeyWatch(store, clock, loop, DEADLINE_BYTES_MAX, new Expiries(list, wanted));
+        KeyWatch begun =
+                new KeyWatch(store, clock, loop, DEADLINE_BYTES_MAX, new Expiries(list, wanted, Long.MAX_VALUE));
         prefixes = wanted;
         watch = begun;
         begun.start(beforeMillis + 1);
@@ -90,16 +94,39 @@ final class ExpiryListing {
         long nowMillis = clock.millis();
         if (nowMillis < latestMillis - AgreedClock.TOLERANCE_MILLIS) {
             // The time has stepped back. Keys that were listed too early are alive, and have to be listed again.
+            long throughMillis = latestMillis;
+            loop.schedule(() -> listRevived(throughMillis), AGREEING_MILLIS);
             restart(prefixes, Math.min(listedMillis, nowMillis - AgreedClock.TOLERANCE_MILLIS));
             return;
         }
-        latestMillis = Math.max(latestMillis, nowMillis);
-        list.expiriesListed(Math.min(listedMillis, nowMillis));
+        latestMillis = clock.isKnown() ? Math.max(latestMillis, nowMillis) : latestMillis;
+        if (clock.isKnown()) {
+            list.expiriesListed(Math.min(listedMillis, nowMillis));
+        }
         currentNanos = nowMillis - listedMillis < LAG_MILLIS ? loop.nanoTime() : currentNanos;
         if (loop.nanoTime() - currentNanos > LAGGING_NANOS_MAX && loop.offload(() -> giveUp(of, nowMillis))) {
             return;
         }
         loop.schedule(() -> tick(of), TICK_MILLIS);
+    }
+
+    /** Lists the keys that had expired by a time which has been taken back. No write tells readers of their return. */
+    private void listRevived(long throughMillis) {
+        long nowMillis = clock.millis();
+        if (watch != null && nowMillis < throughMillis) {
+            KeyWatch ahead = new KeyWatch(
+                    store, () -> throughMillis, loop, DEADLINE_BYTES_MAX, new Expiries(list, prefixes, nowMillis));
+            ahead.start(nowMillis);
+            stopWhenThrough(ahead, throughMillis);
+        }
+    }
+
+    private void stopWhenThrough(KeyWatch ahead, long throughMillis) {
+        if (watch == null || ahead.reportedMillis() >= throughMillis - 1) {
+            ahead.stop();
+        } else {
+            loop.schedule(() -> stopWhenThrough(ahead, throughMillis), TICK_MILLIS);
+        }
     }
 
     /** Passes over what has expired until now. Readers are told by their broken positions. */
@@ -112,7 +139,8 @@ final class ExpiryListing {
         });
     }
 
-    private record Expiries(ChangeList list, WatchedPrefixes prefixes) implements KeyWatch.Listener {
+    /** @param latestMillis no later time is listed, because readers would wait for it */
+    private record Expiries(ChangeList list, WatchedPrefixes prefixes, long latestMillis) implements KeyWatch.Listener {
 
         /** The fields of an inode expire under the name that points to it. */
         @Override
@@ -128,7 +156,7 @@ final class ExpiryListing {
 
         @Override
         public void expired(Key key, Expiry expiry) {
-            list.expired(key, expiry.millis());
+            list.expired(key, Math.min(expiry.millis(), latestMillis));
         }
 
         @Override
