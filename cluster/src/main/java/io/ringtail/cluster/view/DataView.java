@@ -357,7 +357,7 @@ public final class DataView {
     public void delete(Key key, @Nullable Context seen) {
         readState(key);
         Key inode = seen == null && siblings.state().isPointer() ? Inodes.target(siblings.state()) : null;
-        if (inode != null && FollowedPointer.isInodeOf(overlay, key, inode)) {
+        if (inode != null && Inodes.belongsTo(key, inode, (of, into) -> overlay.read(of, into, ValuePart.ALL))) {
             delete(inode, null);
         }
         if (inode != null) {

@@ -34,15 +34,4 @@ public final class FollowedPointer {
         source.read(name, now, ValuePart.ALL);
         return now.isLive(0) && now.isPointer() && Arrays.equals(Inodes.pointerOf(now), pointer);
     }
-
-    /** Whether an inode is there, and has not gone to another name. */
-    static boolean isInodeOf(Overlay overlay, Key name, Key inode) {
-        Record record = new Record();
-        overlay.read(Inodes.backPointerKey(inode), record, ValuePart.ALL);
-        if (!(Inodes.nameOf(record) instanceof Key owner && owner.isSame(name))) {
-            return false;
-        }
-        overlay.read(inode, record, ValuePart.ALL);
-        return record.isLive(0);
-    }
 }

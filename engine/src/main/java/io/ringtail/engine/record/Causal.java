@@ -667,7 +667,7 @@ public final class Causal {
         Sibling written = append().set(hlc, actor, tombstone, value, offset, size);
         written.superseded.copy(seen.counts);
         int own = overAll || seen.counts.indexOf(actor) >= 0 ? -1 : context.counts.indexOf(actor);
-        if (own >= 0 && Remains.isLongBefore(context.counts.hlc(own), hlc)) {
+        if (own >= 0 && Versions.isLongBefore(context.counts.hlc(own), hlc)) {
             // The writer's increments stay on purpose. Without this note they would be taken for remains.
             written.superseded.raise(actor, context.counts.hlc(own), 0);
         }

@@ -27,6 +27,9 @@ public final class Context {
     /** Of {@link #type}. */
     static final int ADDS = 0x80;
 
+    /** The actor of the floor with which a key begins a new life. No node has it. */
+    static final long HORIZON_ACTOR = -3;
+
     /** Knows nothing. */
     public Context clear() {
         hasFloor = false;
@@ -125,7 +128,7 @@ public final class Context {
 
     /** Whether the floor is that of a new life, and hides only {@link Remains}. */
     boolean hasHorizon() {
-        return hasFloor && floorActor == Remains.HORIZON_ACTOR;
+        return hasFloor && floorActor == HORIZON_ACTOR;
     }
 
     /** Whether there is a floor. */

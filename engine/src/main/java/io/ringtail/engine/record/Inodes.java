@@ -3,6 +3,7 @@ package io.ringtail.engine.record;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,5 +110,16 @@ public final class Inodes {
         }
         byte[] value = backPointer.value();
         return new Key().set(value[0] & 0xFF, value, 1, value.length - 1);
+    }
+
+    /** Whether an inode is there, and has not gone to another name. */
+    public static boolean belongsTo(Key name, Key inode, BiConsumer<Key, Record> reader) {
+        Record record = new Record();
+        reader.accept(backPointerKey(inode), record);
+        if (!(nameOf(record) instanceof Key owner && owner.isSame(name))) {
+            return false;
+        }
+        reader.accept(inode, record);
+        return record.isLive(0);
     }
 }

@@ -1,5 +1,7 @@
 package io.ringtail.engine.record;
 
+import static io.ringtail.engine.record.Versions.isLongBefore;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +17,12 @@ import org.jspecify.annotations.Nullable;
  * the dead record, so the result merges with every other copy.
  */
 public final class Remains {
-    /** The actor of such a floor. No node has it. */
-    static final long HORIZON_ACTOR = -3;
-
-    /** One second of hybrid time. No record settles sooner, so writes that are closer were concurrent. */
-    private static final long SETTLING_HLC_MIN = 1000L << 16;
 
     private Remains() {}
 
     /** Replaces a record that is empty, or has been dead since a horizon, by a tombstone of that time. */
     public static void bury(Record dead, long horizonHlc) {
-        dead.clear().setTombstone(horizonHlc, HORIZON_ACTOR);
+        dead.clear().setTombstone(horizonHlc, Context.HORIZON_ACTOR);
     }
 
     /** Takes the remains out of a record that is the merge of all that a node has of its key. */
@@ -153,9 +150,5 @@ public final class Remains {
 
     private static boolean endsLongBefore(long endMillis, long hlc) {
         return endMillis > 0 && endMillis < hlc >>> 16 && isLongBefore(endMillis << 16, hlc);
-    }
-
-    static boolean isLongBefore(long hlc, long laterHlc) {
-        return Long.compareUnsigned(hlc, laterHlc) < 0 && laterHlc - hlc >= SETTLING_HLC_MIN;
     }
 }
