@@ -78,6 +78,8 @@ public final class AntiEntropy {
     private volatile boolean stopped;
     private volatile EqualSlots equalSlots = EqualSlots.NONE;
     private int cycles;
+    /** A disk that was rolled back unnoticed may hold keys that no stamp accounts for. Confined to the loop. */
+    private boolean hasComparedAll;
     /** Shuffles the jobs of a cycle. Confined to the loop. */
     private final Random order = new Random(0);
     private volatile @Nullable Surroundings started;
@@ -243,13 +245,14 @@ public final class AntiEntropy {
         long pauseMillis = Math.max(1, interval / jobs.size());
         new RepairRound(around, ring, jobs, pauseMillis, report -> {
                     if (report.isWhole() || trustsAnyCycle) {
+                        hasComparedAll = true;
                         counters.cycleEnded(here.clock().nowMillis());
                         becomeWhole(around, ring.epoch(), closed, noted);
                     }
                     long tookMillis = (around.loop().nanoTime() - beganNanos) / 1_000_000;
                     around.loop().schedule(() -> cycle(around, interval), Math.max(pauseMillis, interval - tookMillis));
                 })
-                .skipping(++cycles % CYCLES_BETWEEN_WHOLE == 0 ? EqualSlots.NONE : equalSlots)
+                .skipping(++cycles % CYCLES_BETWEEN_WHOLE == 0 || !hasComparedAll ? EqualSlots.NONE : equalSlots)
                 .next();
     }
 
