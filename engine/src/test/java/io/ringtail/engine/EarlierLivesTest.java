@@ -104,6 +104,23 @@ final class EarlierLivesTest {
     }
 
     @Test
+    void aLargeHashThatHasCountedBothLivesIsCountedAgain() {
+        ElementChanges none = new ElementChanges().begin(CollectionType.HASH);
+        Record header = new Record()
+                .changeOutside(at(1), A, none, new Context(), true, 1_000, false, 400, 0)
+                .expire(at(2), A, 5_000)
+                .merge(hash(new Record(), 60, B, "new", 0));
+        header.changeOutside(at(61), B, none, new Context().of(header), false, 61_000, false, 401, 0);
+
+        Remains.drop(header);
+
+        assertThat(header.hasMember(set(new Record(), 1, A, "old"), NOW_MILLIS)).isFalse();
+        assertThat(header.hasMember(set(new Record(), 60, B, "new"), NOW_MILLIS))
+                .isTrue();
+        assertThat(new ShownElements().of(header, NOW_MILLIS).outside()).isNegative();
+    }
+
+    @Test
     void aHashWhoseFieldsHaveExpiredTakesNoExpiryAway() throws IOException {
         assertShows(
                 "new until 2000000",

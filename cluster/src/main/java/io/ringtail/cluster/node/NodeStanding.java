@@ -193,11 +193,13 @@ final class NodeStanding {
                 && node.agreedClock().correctionMillis() == 0;
         node.clock().confirm(isRight ? 0 : aheadMillis);
         clockAheadMillis = aheadMillis;
+        if (refusal() != null) {
+            node.settlement().hear();
+        }
         if (node.isAlone() || !readings.isEmpty()) {
             time.set(Time.KNOWN);
         }
         if (standing == Standing.LET_IN) {
-            node.settlement().hear();
             standing = Standing.MEMBER;
         }
     }

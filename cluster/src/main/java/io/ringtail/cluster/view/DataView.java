@@ -377,6 +377,11 @@ public final class DataView {
      * @param read what {@link #read} has just found of the key; used up
      */
     public void increment(Key key, long delta, Record read) {
+        if (read.showsCollection()) {
+            // The header of a hash outlives its last field.
+            delete(key, null);
+            readAgain(key, read, ValuePart.ALL);
+        }
         if (overlay.isAlone()) {
             overlay.commit().checkState(key);
         } else {

@@ -845,6 +845,10 @@ public final class Causal {
 
     /** Voids the collections that began before a time, and all changes before it. */
     void endCollectionBefore(long hlc) {
+        if (hasElementsOutside() && !context.isThroughFloor(hlc - 1, Context.HORIZON_ACTOR)) {
+            // The count may include elements that become void here. A change that its writer did not know outdates it.
+            context.members.raise(Context.HORIZON_ACTOR, hlc - 1);
+        }
         voidThrough(hlc - 1);
         int kept = 0;
         for (int i = 0; i < count; i++) {

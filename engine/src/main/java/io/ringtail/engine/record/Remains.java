@@ -53,8 +53,8 @@ public final class Remains {
     }
 
     /**
-     * Whether a collection had expired when the one at an index began, and still has its own elements or root. If it
-     * has none, a later write may have built on both, and needs the old pages.
+     * Whether a collection had expired when the one at an index began. A tree must still have its own root. If it has
+     * none, a later write may have built on both trees, and needs the old pages.
      */
     private static boolean hadExpiredBefore(Causal header, int index) {
         long begunHlc = header.sibling(index).hlc;
@@ -77,7 +77,7 @@ public final class Remains {
                 }
             }
         }
-        return hasElements;
+        return hasElements || (hasOlder && hasEnded && header.hasElementsOutside());
     }
 
     // ---- counters

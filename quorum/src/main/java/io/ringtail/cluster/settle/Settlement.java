@@ -416,7 +416,7 @@ public final class Settlement implements Books {
 
     // ---- what the others say
 
-    /** Goes by what gossip has brought. A new member does so before it serves, because its writes need the horizon. */
+    /** Goes by what gossip has brought. A node does so before it serves, because its writes need the horizon. */
     public void hear() {
         Ring now = ring;
         if (now == null || now.hasOnly(selfId)) {

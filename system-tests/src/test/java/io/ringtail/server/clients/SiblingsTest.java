@@ -2,8 +2,10 @@ package io.ringtail.server.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.clients.LocalCluster;
 import io.ringtail.server.local.Answer;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.WireClient;
@@ -81,6 +83,18 @@ class SiblingsTest {
 
                 assertThat(texts(client.call("LRANGE", key, "0", "-1"))).hasSize(20);
             }
+        });
+    }
+
+    @Test
+    void aLargeHashWhoseFieldsHaveExpiredCanBecomeACounter() throws IOException {
+        everywhere(clients -> {
+            WireClient client = clients.getFirst();
+            client.call("EVAL", "for i = 1, 200 do redis.call('HSETEX', KEYS[1], 'PX', 50, 'FIELDS', 1, i, i) end", "1", "cart:fields");
+            await().atMost(Patience.LIMIT).until(() -> client.call("EXISTS", "cart:fields").equals(new Reply.Int(0)));
+
+            assertThat(client.call("INCRBY", "cart:fields", "8")).isEqualTo(new Reply.Int(8));
+            assertThat(WireClient.text(client.call("GET", "cart:fields"))).isEqualTo("8");
         });
     }
 
