@@ -3,6 +3,7 @@ package io.ringtail.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.engine.Store;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -70,6 +71,19 @@ class FeedRulesTest {
             stage.pass(9_000);
 
             assertThat(events(stage, 0)).containsExactly("reset", "set k", "expired k", "set k", "expired k");
+        }
+    }
+
+    @Test
+    void anOldClearingThatComesLateHidesNoExpiry() {
+        try (Stage stage = Stage.withSearch(1)) {
+            assertThat(stage.ask(0, CREATE + ";SET k 1 PX 3000")).isEqualTo("OK");
+            stage.pass(1_000);
+            Store store = stage.node(0).store();
+            store.writeLock().runLocked(() -> store.clear(0, 1));
+            stage.pass(4_000);
+
+            assertThat(events(stage, 0)).endsWith("expired k");
         }
     }
 

@@ -175,9 +175,11 @@ final class Deadlines {
         horizon = Deadline.NEVER;
     }
 
-    void clear(int database) {
+    void clear(int database, long floorHlc) {
+        // A hint or a hand-over may bring an old clearing, which spares later writes.
         byKey.values().stream()
                 .filter(each -> (each.key.get(Key.DATABASE_OFFSET) & 0xFF) == database)
+                .filter(each -> Long.compareUnsigned(each.writtenHlc, floorHlc) <= 0)
                 .toList()
                 .forEach(this::remove);
     }

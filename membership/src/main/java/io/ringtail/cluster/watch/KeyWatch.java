@@ -149,7 +149,7 @@ public final class KeyWatch {
             @Override
             public void cleared(int database) {
                 synchronized (KeyWatch.this) {
-                    deadlines.clear(database);
+                    deadlines.clear(database, store.floor(database));
                 }
                 listener.cleared();
             }
