@@ -46,8 +46,11 @@ final class PastModels {
     /** Extends the backup up to now, and restores some of the moments at which edits ran. */
     void restoreSome(RandomGenerator random, int count) throws IOException {
         backups.take();
-        for (int i = 0; i < count && !steps.isEmpty(); i++) {
-            long millis = random.nextLong(steps.getFirst().fromMillis, steps.getLast().throughMillis + 1);
+        // The last millisecond is left out, because an edit that is no step may have begun in it.
+        long fromMillis = steps.isEmpty() ? 0 : steps.getFirst().fromMillis;
+        long untilMillis = steps.isEmpty() ? 0 : steps.getLast().throughMillis;
+        for (int i = 0; i < Math.min(count, untilMillis - fromMillis); i++) {
+            long millis = random.nextLong(fromMillis, untilMillis);
             journal.note("the moment " + (millis - SimulatedClock.WORLD_BEGINS_MILLIS) + " ms is restored");
             try (RestoredNode restored = backups.restore(backups.all().getFirst(), millis)) {
                 check(restored, millis);

@@ -2,7 +2,6 @@ package io.ringtail.server.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.clients.LocalCluster;
