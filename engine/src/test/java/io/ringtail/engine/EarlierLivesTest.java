@@ -145,6 +145,15 @@ final class EarlierLivesTest {
     }
 
     @Test
+    void theFloorOfAPrunedContextBringsNoReplacedSumBack() {
+        Record counter = set(counted(), 2, B, "10").increment(at(3), A, 1, true);
+
+        assertThat(shown(new Record().merge(counter).hideAllThrough(counter.minHlc() - 1, B)))
+                .isEqualTo("16");
+        assertThat(shown(counter.hideAllSuperseded(B))).isEqualTo("11");
+    }
+
+    @Test
     void incrementsThatAWriterHasNotSeenStillCount() throws IOException {
         assertShows("15", counted(), set(new Record(), 60, B, "10"));
         assertShows("15", counted(), counted().addSibling(at(60), A, new Context(), "10".getBytes(UTF_8), 0, 2, 0));

@@ -75,7 +75,7 @@ public final class SiblingWriter {
         if (isPrunedAlone && !made.isCollection()) {
             // The merge with the stored record would bring the pruned actors back, but a floor takes their place for
             // good. It hides no write, because no other node can hold an older one.
-            made.hideAllThrough(made.minHlc() - 1, actor);
+            made.hideAllSuperseded(actor);
         }
         overlay.write(key, made, !pruned && (!overlay.staysStaged() || !overlay.isAlone()));
         if (isPrunedAlone) {

@@ -186,6 +186,18 @@ public final class Record extends CollectionRecord {
         return settle();
     }
 
+    /** Gives a causal record a floor below all that it needs. A counter also needs the sums that it has gone on from. */
+    public Record hideAllSuperseded(long floorActor) {
+        long oldest = minHlc();
+        for (int i = 0; i < causal().siblingCount(); i++) {
+            ActorCounts superseded = causal().sibling(i).superseded;
+            for (int j = 0; j < superseded.size(); j++) {
+                oldest = Math.min(oldest, superseded.hlc(j));
+            }
+        }
+        return hideAllThrough(oldest - 1, floorActor);
+    }
+
     /**
      * Shortens the context of a causal record to {@code maxActors} if it can, the oldest actors first. What those
      * actors had superseded may come back from a replica that still has it. Nothing is lost.
