@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Assumptions;
  * A {@code redis-server} of this machine to compare with, and one connection to it. Started by a test, and stopped by
  * its {@link #close}. Confined to its thread.
  */
-final class RealRedis implements AutoCloseable {
+public final class RealRedis implements AutoCloseable {
     private final Process process;
     private final RespSocket socket;
 
@@ -25,13 +25,13 @@ final class RealRedis implements AutoCloseable {
     }
 
     /** The test is skipped where there is none on PATH. */
-    static RealRedis start(Path directory) throws IOException, InterruptedException {
+    public static RealRedis start(Path directory) throws IOException, InterruptedException {
         Path program = program(directory);
         Assumptions.assumeTrue(program != null, "no redis-server on PATH");
         return start(directory, program);
     }
 
-    static RealRedis start(Path directory, Path program) throws IOException, InterruptedException {
+    public static RealRedis start(Path directory, Path program) throws IOException, InterruptedException {
         int port = FreePorts.one();
         Process process = new ProcessBuilder(program.toString(), "--port", "" + port, "--bind", "127.0.0.1",
                         "--save", "", "--daemonize", "no", "--enable-debug-command", "yes")
@@ -84,7 +84,7 @@ final class RealRedis implements AutoCloseable {
         return socket.askAll(requests);
     }
 
-    int port() {
+    public int port() {
         return socket.port();
     }
 

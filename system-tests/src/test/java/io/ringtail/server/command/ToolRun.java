@@ -6,8 +6,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 
 /** What a command line has printed to both of its streams, and its exit code. */
-record ToolRun(int exitCode, String output) {
-    static ToolRun of(Object... words) {
+public record ToolRun(int exitCode, String output) {
+    public static ToolRun of(Object... words) {
         PrintStream out = System.out;
         PrintStream err = System.err;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
