@@ -5,8 +5,14 @@ has_redis_tools() {
 }
 
 # Installs what the tests use and what is missing of it, as root where there is apt-get. Without redis-tools the tests cannot be run; without the others some are skipped.
+# The arguments name more programs, each of which has a package of its name.
 test_tools() {
-  local missing=()
+  local missing=() program
+  for program in "$@"; do
+    command -v "$program" > /dev/null || missing+=("$program")
+  done
+  # Where apt-get leaves out recommended packages, gcc comes without the headers of the C library.
+  [[ " $* " != *' gcc '* || -e /usr/include/stdio.h ]] || missing+=(libc6-dev)
   has_redis_tools || missing+=(redis-tools)
   # Where its Debian package has it, and the tests look for it.
   [[ -e /usr/lib/$(uname -m)-linux-gnu/faketime/libfaketime.so.1 ]] || missing+=(libfaketime)
@@ -93,20 +99,34 @@ suite() {
   return "$status"
 }
 
-# Runs the long tests, and the checks in the time that those spend waiting. The example program comes afterwards,
+# Has Spin check the models of the protocol.
+models() {
+  if command -v spin > /dev/null && command -v gcc > /dev/null; then
+    nice -n 10 spec/check
+  else
+    echo "skipped: spec/check needs spin and gcc"
+  fi
+}
+
+# Runs the long tests, and the checks and the models in the time that those spend waiting. The example program comes afterwards,
 # because it runs a cluster, which does not answer in time with what the tests leave of the processors.
 long_tests() {
-  local status=0 checking
+  local status=0 checking modelling
   conda_program RINGTAIL_REDIS_8_8 redis-server 8.8 redis-server
   conda_program RINGTAIL_VALKEY_9_1 valkey-server 9.1 valkey-server
   conda_program RINGTAIL_SEAWEEDFS seaweedfs 4.18 weed
   # Bash has a command in the background ignore Ctrl-C, unless it sets the trap itself.
   (trap - INT; priority=(nice -n 10); checks -DskipTests > target/checks.txt) &
   checking=$!
+  (trap - INT; models > target/models.txt 2>&1) &
+  modelling=$!
   suite long "$@" || status=$?
   wait "$checking" || status=$?
   say "the checks of the source; all that Maven has said of them is in target/checks.log"
   cat target/checks.txt
+  wait "$modelling" || status=$?
+  say "the models of the protocol"
+  cat target/models.txt
   maven target/example.log -P checks -pl junit -am verify -Dmaven.main.skip -Dmaven.javadoc.skip || status=$?
   return "$status"
 }
@@ -118,7 +138,7 @@ tests() {
   mkdir -p target
   case ${1:-} in
     --checks) checks "${@:2}" ;;
-    --long) test_tools; long_tests "${@:2}" ;;
+    --long) test_tools spin gcc; long_tests "${@:2}" ;;
     --scenarios) test_tools; suite scenarios "${@:2}" ;;
     --quick) test_tools; suite quick "${@:2}" ;;
     *) test_tools; suite quick "$@" ;;

@@ -2,13 +2,14 @@
  * The protocol of docs/leaders.md: commit, elections, amnesia, stamps and reads. spec/check runs it.
  *
  * Three replicas hold SLOTS slots, and each slot is a shard of its own. A write adds one record to each of its slots,
- * so the content of a slot is a set of writes. Sets are bits of a byte.
+ * so the content of a slot is a set of writes. Sets are bits of a byte. aging.pml has deletions and moves.
  *
  * Each step of a process is the arrival of one message, or of its answer. Any process may stand still for any time,
  * or for ever. That makes a message late or lost, and it is also how the sender dies.
  *
  * A write is "due" from the first moment at which a client could learn of it. The model asserts:
- *   1. No write is lost: a command that commits has read every write that is due in its slots.
+ *   1. No write is lost: a command that commits has read every write that is due in its slots. A weak write takes
+ *      no lock, so it is due for a command if it was due when that command took its lock.
  *   2. No read is stale: a read returns every write that was due when it began.
  *   3. Two replicas that are in sync at one stamp hold the same records.
  *
@@ -59,6 +60,8 @@ typedef Part {              /* what an entry says of one slot */
     byte base, count;
     byte read;              /* the records that its command has seen */
     bool whole;             /* these were exactly the records of the stamp before */
+    byte concurrent;        /* the weak write, unless it was due when the command took its lock */
+    byte doubters;          /* the followers that have to confirm the read, if the leader has read its own store alone */
 }
 
 typedef Entry {
@@ -167,6 +170,9 @@ inline lock(r) {
         :: isCurrent(r) || LEADER_READS_ALONE -> itsPart.read = here(r).records; itsPart.whole = isCurrent(r)
         :: else -> if anyReplica(readWithout) fi
         fi;
+        /* Without weak writes the followers accept unasked. That allows more than the code does, in fewer states. */
+        itsPart.doubters = (WEAK_WRITES > 0 && itsPart.whole && !TRUSTED_READ_UNCONFIRMED -> 7 - bit(r) : 0);
+        itsPart.concurrent = WEAK_WRITE & ~due[s];
         if
         :: here(r).issued != 0 ->
             itsPart.base = here(r).base; itsPart.count = here(r).issued + 1; here(r).issued = here(r).issued | itsPart.count
@@ -197,7 +203,7 @@ inline becomeDue(e) {
     eachSlot(i) {
         if
         :: touches(e, i) && !within(entry[e].write, due[i]) ->
-            assert(within(due[i] & ~WEAK_WRITE, entry[e].part[i].read));
+            assert(within(due[i] & ~entry[e].part[i].concurrent, entry[e].part[i].read));
             due[i] = due[i] | entry[e].write
         :: else
         fi
@@ -226,9 +232,33 @@ inline finish() {
     skip    /* Spin needs a statement behind a loop that ends a step. */
 }
 
+/* A follower's acceptance counts only if it has nothing that the leader lacks. Weak writes go to the first slot. */
+#define weakPart entry[e].part[0]
+#define hasOnlyEntries(r) (hasBase(r, 0) && at(r, 0).base == weakPart.base)
+#define doubts(r) (entry[e].write != 0 && has(weakPart.doubters, r) && !hasOnlyEntries(r) && !committed(e))
+
+/* A follower that is merely out of sync may hold the entry all the same. */
+inline holdUnconfirmed(r) {
+    d_step {
+        doubts(r) && !refuses(r, e) && !(has(at(r, 0).counts, 0) && at(r, 0).base == weakPart.base);
+        replica[r].held = replica[r].held | bit(e);
+        replica[r].open = replica[r].open | bit(e)
+    }
+}
+
+/* The leader compares the slot with a follower that doubts. The read was right if that brings the leader nothing. */
+inline resolveDoubt(r) {
+    d_step {
+        doubts(r) && weakPart.leader != NOBODY;
+        j = weakPart.leader; at(j, 0).trusts = false;
+        merge(j, 0, at(r, 0).records); merge(r, 0, at(j, 0).records);
+        if :: hasOnlyEntries(j) -> weakPart.doubters = weakPart.doubters & ~bit(r) :: else fi
+    }
+}
+
 inline accept(r) {
     d_step {
-        entry[e].write != 0 && !has(entry[e].accepted, r) && (!refuses(r, e) || OLD_TERM_ACCEPTED);
+        entry[e].write != 0 && !has(entry[e].accepted, r) && (!refuses(r, e) || OLD_TERM_ACCEPTED) && !doubts(r);
         entry[e].accepted = entry[e].accepted | bit(r);
         replica[r].held = replica[r].held | bit(e);
         replica[r].open = replica[r].open | bit(e);
@@ -270,94 +300,15 @@ inline dropAsking(r, q) {
 
 active [ENTRIES] proctype Replicate() {
     byte e = _pid - WRITES;
-    do anyReplica(accept) anyReplica(store) anyReplica(resend) anyReplica(drop) od
-}
-
-/* ---- an election */
-
-/*
- * Without stamps and restarts it does not matter who leads, and the replicas differ only in their numbers. Then each
- * term has a leader of its own, and the first two voters of the first election are called 0 and 1.
- */
-#define ALIKE (!STAMPS && KILLS + POWER_CUTS == 0)
-
-/* A voter tells its entries and the last term that it knows to be established. */
-inline promise(r) {
-    d_step {
-        !has(voters, r) && answers(r, s) && at(r, s).promised < term &&
-                (!ALIKE || term > 2 || s != own || r == (voters == 0 -> 0 : 1));
-        at(r, s).promised = term;
-        voters = voters | bit(r);
-        atLeast(established[s], at(r, s).established);
-        for (i : 0 .. ENTRIES - 1) {
-            if
-            :: s == own && has(replica[r].held, i) && touches(i, s) && !ENTRIES_NOT_ADOPTED ->
-                told = told | bit(i);
-                if :: !has(replica[r].open, i) -> toldStored = toldStored | bit(i) :: else fi
-            :: else
-            fi
-        }
-        skip
-    }
-}
-
-#define isVoid(e) ((below(e, 0, established[0]) || below(e, LAST, established[LAST])) && !VOID_ENTRY_ADOPTED)
-
-/* The entry again, in this term. Its stamps were in memory only. */
-inline adopt() {
-    d_step {
-        adoptions < ADOPTIONS;
-        j = WRITES + adoptions; adoptions++;
-        eachSlot(i) { entry[j].part[i].term = (touches(e, i) -> term : 0); entry[j].part[i].read = entry[e].part[i].read }
-        entry[j].write = entry[e].write;
-        awaited = awaited | bit(j)
-    }
-}
-
-inline establish(r) {
-    d_step {
-        !has(voters, r) && (remembers(r, s) || majority(voters) || AMNESIA_IGNORED) && at(r, s).promised <= term;
-        at(r, s).promised = term; at(r, s).established = term;
-        voters = voters | bit(r)
-    }
-}
-
-inline serve(r) {
-    d_step {
-        (ALIKE -> r == term - 1 : at(r, s).promised <= term && at(r, s).leads < term);
-        at(r, s).leads = term; at(r, s).locked = false; at(r, s).trusts = false; at(r, s).issued = 0
-    }
-}
-
-#define finished(e) (!has(awaited, e) || majority(entry[e % ENTRIES].stored))
-
-#if ELECTIONS > 0
-active [ELECTIONS] proctype Elect() {
-    byte term, own, s, e, voters, told, toldStored, awaited, established[SLOTS];
-    atomic { started && _pid == WRITES + ENTRIES + terms - 1; terms++; term = terms; pickSlot(own); s = own; if anyReplica(promise) fi }
-    atomic {
-        if anyReplica(promise) fi; voters = 0;
-        for (e : 0 .. ENTRIES - 1) {
-            if
-            :: !has(told, e) || isVoid(e)
-            :: has(told & toldStored, e) && !isVoid(e) -> awaited = awaited | bit(e); entry[e].isResent = true
-            :: else ->
-                /* Both slots of an entry have to decide alike, so the other one promises the term too. */
-                if :: touches(e, LAST - own) && s == own && SLOTS > 1 -> s = LAST - own; goto other :: else fi;
-again:          if :: isVoid(e) :: else -> adopt() fi
-            fi
-        }
-        e = 0; s = own; told = 0; toldStored = 0; established[0] = 0; established[LAST] = 0
-    }
-    atomic { finished(0) && finished(1) && finished(2) && finished(3); awaited = 0; if anyReplica(establish) fi }
-    atomic { if anyReplica(establish) fi; if anyReplica(serve) fi }
-    if anyReplica(establish) fi;
-    false;
-other:
-    if anyReplica(promise) fi;
-    atomic { if anyReplica(promise) fi; voters = 0; goto again }
-}
+    do
+    anyReplica(accept) anyReplica(store) anyReplica(resend) anyReplica(drop)
+#if WEAK_WRITES > 0
+    anyReplica(holdUnconfirmed) anyReplica(resolveDoubt)
 #endif
+    od
+}
+
+#include "election.pml"
 
 /* ---- a read */
 
