@@ -42,6 +42,7 @@ final class SoakEpisodes {
     private final SoakJournal journal;
     private final Random random;
     private final SoakWork work;
+    private int rests;
 
     SoakEpisodes(Path directory, SoakCluster cluster, TwinClient client, SoakJournal journal, Random random) {
         this.directory = directory;
@@ -88,23 +89,37 @@ final class SoakEpisodes {
         reuse();
     }
 
-    /** Most keys end, and a quiet span lets their ends settle. Only some nodes have the dead records in tables. */
+    /** Most keys end, and a quiet span lets their ends settle. */
     private void rest() throws IOException {
         work.fill();
-        long endMillis = work.endLives();
-        saveSome(4);
-        // The members do not learn of it at the same moment, and a write may come in between.
-        cluster.awaitSettled(random.nextBoolean() ? cluster.members() : List.of(work.drawNode()), endMillis);
+        if (rests++ % 2 == 0) {
+            restWithRemains();
+        } else {
+            restWithPurges();
+        }
         journal.note("all has settled");
-        saveSome(2);
     }
 
-    private void saveSome(int ofFive) throws IOException {
-        for (int node : cluster.members()) {
-            if (random.nextInt(5) < ofFive) {
-                save(node);
-            }
-        }
+    /** Compaction soon rewrites a table that is mostly dead. So the dead records get a table among many live ones. */
+    private void restWithRemains() throws IOException {
+        save(cluster.members());
+        work.writeLastingFields();
+        long endMillis = work.endLives();
+        save(cluster.members());
+        cluster.awaitSettled(cluster.members(), endMillis);
+    }
+
+    /** Some members purge the dead records, and others keep them in memory. */
+    private void restWithPurges() throws IOException {
+        long endMillis = work.endLives();
+        save(someMembers());
+        // The members do not learn of the settled time at the same moment, and a write may come in between.
+        cluster.awaitSettled(List.of(work.drawNode()), endMillis);
+        save(someMembers());
+    }
+
+    private List<Integer> someMembers() {
+        return cluster.members().stream().filter(_ -> random.nextBoolean()).toList();
     }
 
     private void reuse() throws IOException {
@@ -270,13 +285,15 @@ final class SoakEpisodes {
         journal.reach(SoakState.COMPACTED);
     }
 
-    private void save(int node) throws IOException {
-        journal.note("n" + node + " flushes");
-        assertThat(cluster.text(node, "SAVE")).isEqualTo("OK");
+    private void save(List<Integer> nodes) throws IOException {
+        for (int node : nodes) {
+            journal.note("n" + node + " flushes");
+            assertThat(cluster.text(node, "SAVE")).isEqualTo("OK");
+        }
     }
 
     private void flush(int node) throws IOException {
-        save(node);
+        save(List.of(node));
         compareAll(node);
         journal.reach(SoakState.FLUSHED);
     }

@@ -92,6 +92,11 @@ final class SoakWork {
         applySurely(List.of(COUNTERS), counts);
     }
 
+    /** Writes hundreds of records that {@link #endLives} leaves alone. */
+    void writeLastingFields() {
+        applySurely(List.of(COUNTERS), SoakType.HASH.add(COUNTERS, SoakSize.PAGES, 2, ++serial));
+    }
+
     /** Deletes some keys, lets more expire, and leaves a few. Returns the time by which all these lives are over. */
     long endLives() throws IOException {
         ended.clear();
