@@ -97,7 +97,8 @@ inline store(r) {
     fi
 }
 
-inline write(r, q, kind) {
+/* Leader r and replica q commit a command. The command runs at the leader, or at a node that has borrowed the lock. */
+inline write(r, q, writer, kind) {
     d_step {
         leader == r && !has(now, WRITES - 1) && (kind != EXPIRE || truth != 0);
         if
@@ -106,11 +107,14 @@ inline write(r, q, kind) {
         :: else
         fi;
         made = told(r);
-        if :: !trusts -> made = made | told(q) :: else fi;
+        if :: !trusts || writer != r -> made = made | told(q) :: else fi;
         assert(shown(made) == truth);
 
         /* A new life begins with a floor, which hides all that some replica may have forgotten. */
-        if :: isDeadSince(made, at[r].horizon) && !LIFE_WITHOUT_FLOOR -> made = superseding(at[r].horizon) :: else fi;
+        if
+        :: isDeadSince(made, at[writer].horizon) && !LIFE_WITHOUT_FLOOR -> made = superseding(at[writer].horizon)
+        :: else
+        fi;
         if :: kind == DELETE || truth == 0 -> made = made | superseding(writesOf(made)) :: else fi;
         if :: kind == ADD -> additions = additions | (now + 1); truth = truth | (now + 1) :: else -> truth = 0 fi;
         lateTo = 3 - r - q; lateRecord = made | (now + 1); lateBase = at[r].base; lateCount = at[r].count + STAMPS;
@@ -118,7 +122,7 @@ inline write(r, q, kind) {
         store(r); store(q); skip
     }
 }
-#define anyWrite(r, q) write(r, q, ADD) :: write(r, q, DELETE) :: write(r, q, EXPIRE)
+#define anyWrite(r, q) write(r, q, r, ADD) :: write(r, q, 3 - r - q, ADD) :: write(r, q, r, DELETE) :: write(r, q, r, EXPIRE)
 
 inline arriveLate() { d_step { lateTo != NOBODY; store(lateTo); forgetLate } }
 
