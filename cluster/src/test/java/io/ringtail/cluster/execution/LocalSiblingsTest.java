@@ -119,6 +119,7 @@ class LocalSiblingsTest {
             seen[i] = new Record();
         }
         open();
+        long prunedBefore = 0;
         for (int step = 0; step < 4_000; step++) {
             int number = random.nextInt(KEYS);
             nowMillis += random.nextInt(5);
@@ -136,12 +137,13 @@ class LocalSiblingsTest {
                 look(number, context);
             }
             if (random.nextInt(300) == 0) {
+                prunedBefore += coordinator.contextsPruned();
                 close();
                 open();
                 look(number, context);
             }
         }
-        assertThat(coordinator.contextsPruned()).as("seed %d", seed).isPositive();
+        assertThat(prunedBefore + coordinator.contextsPruned()).as("seed %d", seed).isPositive();
         close();
     }
 
