@@ -55,7 +55,7 @@ public final class Follower {
         // The keys of an abridged proposal cannot be read before the bases are locked, so the leader tells their stripes.
         long stripes = isAbridged ? in.readLong() : 0;
         ProposalStamps stamps = ProposalStamps.read(in, epoch, node.stamps.layout());
-        Finding reads = judgeReads(from, in);
+        Finding reads = judgeReads(from, epoch, in);
         Runnable passOn = readAnswers(from, in);
         // A proposal that no replica holds can be taken back, so that its commands run again.
         boolean mayHold = reads == Finding.OUT_OF_SYNC && body.length > 0 && LogEntry.awaitsCommit(body[0]);
@@ -87,9 +87,9 @@ public final class Follower {
         });
     }
 
-    private Finding judgeReads(ReplyPath from, MessageReader in) {
+    private Finding judgeReads(ReplyPath from, long epoch, MessageReader in) {
         boolean areNamed = from.version() >= ProtocolVersion.TRUSTED_READS;
-        Finding found = areNamed ? TrustedReads.judge(in, node.stamps.layout()) : Finding.CONFIRMED;
+        Finding found = areNamed ? TrustedReads.judge(in, epoch, node.stamps.layout()) : Finding.CONFIRMED;
         return node.has(Flaw.TRUSTED_READ_UNCONFIRMED) ? Finding.CONFIRMED : found;
     }
 

@@ -84,7 +84,7 @@ public final class StampLayout {
     }
 
     /** Whether this node is a replica of a stamp's keys, and is not just being handed them. */
-    private boolean isOwned(SlotStamp stamp) {
+    boolean isOwned(SlotStamp stamp) {
         return selfIndex >= 0
                 && ring.replicas(keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()))
                         .isBefore(selfIndex);

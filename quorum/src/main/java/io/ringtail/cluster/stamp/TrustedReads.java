@@ -52,16 +52,27 @@ public final class TrustedReads {
         }
     }
 
-    /** Reads them from a proposal, and returns the worst finding of this follower. */
-    public static Finding judge(MessageReader in, StampLayout layout) {
+    /** Reads them from a proposal of an epoch, and returns the worst finding of this follower. */
+    public static Finding judge(MessageReader in, long epoch, StampLayout layout) {
         Finding worst = Finding.CONFIRMED;
         for (int left = in.remaining() == 0 ? 0 : in.readVarint(in.remaining()); left > 0; left--) {
             int position = in.readVarint(Integer.MAX_VALUE);
             int shortBase = in.readInt();
             Finding found = position < layout.size() ? layout.at(position).judge(shortBase) : Finding.OUT_OF_SYNC;
-            worst = found.compareTo(worst) > 0 ? found : worst;
+            worst = found.compareTo(worst) > 0 && !isReceiving(position, epoch, layout) ? found : worst;
         }
         return worst;
+    }
+
+    /**
+     * A node that is being handed a slot cannot come into sync, and has nothing to confirm. Each quorum of a move
+     * includes a majority of the old replicas, and these confirm the reads.
+     */
+    private static boolean isReceiving(int position, long epoch, StampLayout layout) {
+        return layout.ring.epoch() == epoch
+                && position < layout.size()
+                && layout.isReplicated(layout.at(position))
+                && !layout.isOwned(layout.at(position));
     }
 
     /** At the leader: whether nothing but proposals has come into its store since the reads. */
