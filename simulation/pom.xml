@@ -11,7 +11,7 @@
   <artifactId>ringtail-simulation</artifactId>
   <name>Ringtail simulation</name>
   <properties>
-    <ringtail.test.jvm.flags>-Dslf4j.provider=io.ringtail.server.cli.ServerLogging</ringtail.test.jvm.flags>
+    <ringtail.test.jvm.flags>-Dslf4j.provider=io.ringtail.server.cli.ServerLogging -Dringtail.witnesses=true</ringtail.test.jvm.flags>
     <!-- Nobody else's program uses it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

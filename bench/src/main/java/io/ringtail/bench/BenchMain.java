@@ -1,10 +1,11 @@
 package io.ringtail.bench;
 
 import io.ringtail.bench.example.ExampleCommand;
-import io.ringtail.simulation.SimulationCommand;
-import io.ringtail.simulation.node.RunningNodeFactory;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.server.cli.Main;
 import io.ringtail.server.data.ClusterDataSource;
+import io.ringtail.simulation.SimulationCommand;
+import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.old.OldRuns;
 import java.util.Map;
 
@@ -16,6 +17,9 @@ public final class BenchMain {
     private BenchMain() {}
 
     public static void main(String[] arguments) {
+        if (arguments.length > 0 && arguments[0].equals("simulate")) {
+            System.getProperties().putIfAbsent(Witnesses.PROPERTY, "true");
+        }
         Main.logAsServersDo();
         Map<String, Object> commands = Map.of(
                 "bench", new BenchCommand(),

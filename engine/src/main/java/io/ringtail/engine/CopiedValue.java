@@ -19,7 +19,7 @@ final class CopiedValue implements AutoCloseable {
     final MemtableHandle target;
     final Memtable.Room room;
     final RecordAhead logged;
-    private final Key from;
+    final Key from;
     private final Key to;
     private final long hlc;
     private final long actor;

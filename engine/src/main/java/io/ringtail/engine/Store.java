@@ -397,9 +397,13 @@ public final class Store implements Closeable {
      * @return false when there was no such table left
      */
     public boolean discardNext(Supplier<TokenRanges> ranges, Set<Long> without) throws IOException {
-        boolean more = parts.compactor.discardOnce(ranges, without);
-        parts.writes.discarded();
-        return more;
+        parts.writes.isDiscarding = true;
+        try {
+            return parts.compactor.discardOnce(ranges, without);
+        } finally {
+            parts.writes.discarded();
+            parts.writes.isDiscarding = false;
+        }
     }
 
     public StoreStatistics statistics() {

@@ -10,6 +10,7 @@ import io.ringtail.engine.record.Remains;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.sstable.Lookup;
 import io.ringtail.engine.sstable.Sstable;
 import io.ringtail.engine.sstable.TablePrefetch;
@@ -164,9 +165,13 @@ public final class StoreSession implements AutoCloseable {
     public boolean holds(Key key, long hlc, long actor) {
         View view = view();
         long hidden = view.floors.of(key.database());
-        return Long.compareUnsigned(hlc, view.olderMaxHlc) > 0
+        boolean holds = Long.compareUnsigned(hlc, view.olderMaxHlc) > 0
                 && (hidden == 0 || Long.compareUnsigned(hlc, hidden) > 0)
                 && view.active.memtable.holds(key, hlc, actor);
+        if (Witnesses.ARE_ON && holds) {
+            LookupWitness.checkHolds(view, key, hlc, actor);
+        }
+        return holds;
     }
 
     /**
@@ -194,6 +199,9 @@ public final class StoreSession implements AutoCloseable {
         }
         view.floors.apply(key.database(), into);
         Remains.drop(into);
+        if (Witnesses.ARE_ON) {
+            LookupWitness.checkFound(memtables, view, key, into);
+        }
         return into.isEmpty() ? Lookup.MISSING : Lookup.FOUND;
     }
 
@@ -247,7 +255,11 @@ public final class StoreSession implements AutoCloseable {
      * @param copiedMax the largest value that may be copied now
      */
     public boolean patch(Key key, ValuePatch patch, boolean mayBlock, int copiedMax) throws IOException {
+        Record witnessed = Witnesses.ARE_ON ? LookupWitness.read(memtables, key) : null;
         if (writes.patch(key, patch, copiedMax)) {
+            if (witnessed != null) {
+                LookupWitness.checkPatched(memtables, key, patch, witnessed);
+            }
             return true;
         }
         if (copiedMax < Integer.MAX_VALUE) {
@@ -411,6 +423,9 @@ public final class StoreSession implements AutoCloseable {
     public void replace(Key key, Record whole) {
         assert hasAllHeld(key, whole);
         hasWritten = true;
+        if (Witnesses.ARE_ON) {
+            LookupWitness.checkWhole(memtables, key, whole);
+        }
         writes.merge(key, whole, true);
     }
 
@@ -420,6 +435,9 @@ public final class StoreSession implements AutoCloseable {
      */
     public void acceptWhole(Key key, Record whole) {
         hasWritten = true;
+        if (Witnesses.ARE_ON) {
+            LookupWitness.checkWhole(memtables, key, whole);
+        }
         writes.acceptWhole(key, whole);
     }
 
@@ -470,6 +488,8 @@ public final class StoreSession implements AutoCloseable {
                 if (known != null) {
                     return known;
                 }
+            } else if (Witnesses.ARE_ON) {
+                LookupWitness.checkNewest(memtables, key, record);
             }
             switch (writes.accept(key, record)) {
                 case MERGED, UNCHANGED -> {

@@ -10,6 +10,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.resident.ResidentHost;
 import io.ringtail.engine.resident.Residents;
 import java.io.IOException;
@@ -48,6 +49,9 @@ final class StoreWrites {
 
     private volatile MergeListener mergeListener = MergeListener.NONE;
     private volatile KeyListener[] keyListeners = {};
+
+    /** Whether keys may have gone that {@link #discarded} has yet to tell of. */
+    volatile boolean isDiscarding;
 
     /** @param residents makes the resident collections, which write through this object */
     StoreWrites(
@@ -176,6 +180,9 @@ final class StoreWrites {
         }
         log.commitLog().add(copied.logged, header);
         copied.written();
+        if (Witnesses.ARE_ON) {
+            LookupWitness.checkCopied(memtables, copied.from, key);
+        }
         noteChange(key, header);
         return true;
     }

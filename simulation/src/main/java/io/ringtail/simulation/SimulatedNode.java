@@ -1,11 +1,12 @@
 package io.ringtail.simulation;
 
+import io.ringtail.cluster.leader.Leadership;
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.simulation.check.Gauge;
 import io.ringtail.simulation.check.Held;
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.simulation.check.IndexEqualsStore;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,9 @@ public interface SimulatedNode {
 
     /** Null if the node is out of sync there. */
     @Nullable Object stamp(int position);
+
+    /** Its stamps, shards and terms. */
+    Leadership leadership();
 
     /** Everything its store holds of clients' keys, tombstones too. */
     Map<String, Held> contents();

@@ -272,6 +272,7 @@ public final class Simulation {
             if (form()) {
                 onceFormed.run();
             }
+            world.witnesses().checkAgreed();
         } catch (RuntimeException | AssertionError e) {
             violations.add(thrown(e));
         } finally {

@@ -13,6 +13,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.resident.ChainHandle;
 import io.ringtail.engine.resident.ChainLimits;
 import io.ringtail.engine.resident.TreeCheckpoint;
@@ -124,6 +125,9 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         readBytes = 0;
         if (!catchUp()) {
             return null;
+        }
+        if (Witnesses.ARE_ON) {
+            handle.witness(key, found.header());
         }
         handle.used(header.chain(), overlay.commit().isAtomic());
         isResumed = false;

@@ -278,7 +278,7 @@ public final class CollectionView implements ElementTracker {
     }
 
     KeptHeader newKeptHeader() {
-        return new KeptHeader(overlay, node.store.changes());
+        return new KeptHeader(overlay, node.store);
     }
 
     /** {@link SortedElements} as the records of a collection, from a hash on. Confined to one thread. */

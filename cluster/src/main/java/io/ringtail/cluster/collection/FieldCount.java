@@ -30,7 +30,7 @@ final class FieldCount {
     private static final int CHANGED_AHEAD_MAX = 16_384;
 
     /** Each thread's clock stands still during its turn. A thread that is further behind gets no answer. */
-    private static final int LAG_MILLIS_MAX = 1000;
+    static final int LAG_MILLIS_MAX = 1000;
 
     /** Hints and repair may bring fields without a new header, so no count is kept for long. */
     private static final int AGE_MILLIS_MAX = 60_000;

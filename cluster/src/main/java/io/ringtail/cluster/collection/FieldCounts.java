@@ -1,12 +1,15 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.message.Digest;
+import io.ringtail.cluster.scan.ScanWitness;
 import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.Store;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Witnesses;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +38,12 @@ final class FieldCounts {
     /** Spares writers the monitor on a node where no field expires. */
     private volatile boolean isUsed;
 
+    private final Store store;
+
+    FieldCounts(Store store) {
+        this.store = store;
+    }
+
     /** Differs for any two states of a header, also for those that nodes have written at the same time. */
     private static long versionOf(Record header) {
         return new Digest().set(header).hash(0);
@@ -52,9 +61,23 @@ final class FieldCounts {
     /** Returns null if the hash would have to be scanned. */
     FieldCount.@Nullable Tally known(Overlay overlay, Key key, Record header) {
         FieldCount count = of(key);
-        return count == null
+        FieldCount.Tally tally = count == null
                 ? null
                 : count.tally(versionOf(header), overlay.section().nowMillis());
+        if (Witnesses.ARE_ON && tally != null) {
+            witness(overlay, key, header, tally);
+        }
+        return tally;
+    }
+
+    /** Only a single node and a trusting leader surely hold all fields of their header. */
+    private void witness(Overlay overlay, Key key, Record header, FieldCount.Tally tally) {
+        if (overlay.isAlone() || overlay.commit().holdsOnlyWhatWasRead(key)) {
+            // The count may be as of another thread's later time, and holds from then until the next expiry.
+            long millis =
+                    Math.min(tally.nextExpiryMillis() - 1, overlay.section().nowMillis() + FieldCount.LAG_MILLIS_MAX);
+            ScanWitness.checkFieldCount(store, key, header, millis, tally.count());
+        }
     }
 
     /** Has the hash scanned unless its count is known. */

@@ -9,6 +9,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.resident.ResidentSession;
 import io.ringtail.engine.resident.TreeHandle;
 import io.ringtail.engine.tree.Tree;
@@ -74,6 +75,9 @@ final class InPlaceTree implements ResidentUse {
         if (!handle.find(of, type, isStaged ? staged : null)
                 || (handle.endMillis() != 0 && handle.endMillis() <= section.nowMillis())) {
             return null;
+        }
+        if (Witnesses.ARE_ON) {
+            handle.witness();
         }
         if (!changes) {
             data.countHit();

@@ -1,11 +1,16 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.PlainReads;
 import io.ringtail.engine.SlotChanges;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.record.Appearance;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.Witnesses;
 
 /**
  * The header that a thread has read or written last. On a node alone the next command on the same collection finds it
@@ -18,14 +23,16 @@ final class KeptHeader {
     final Record record = new Record();
 
     private final Overlay overlay;
+    private final Store store;
     private final SlotChanges changes;
 
     /** How many changes its stripe had when the record was right. */
     private long keptAt = NOT_KEPT;
 
-    KeptHeader(Overlay overlay, SlotChanges changes) {
+    KeptHeader(Overlay overlay, Store store) {
         this.overlay = overlay;
-        this.changes = changes;
+        this.store = store;
+        this.changes = store.changes();
     }
 
     /** Returns whether the record is still what it was. */
@@ -37,6 +44,9 @@ final class KeptHeader {
                 && !overlay.changes().touch(of);
         if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
             overlay.section().checkExpiry(of, record);
+            if (Witnesses.ARE_ON) {
+                witness();
+            }
             return true;
         }
         long before = changes.countAt(of.slot());
@@ -45,6 +55,15 @@ final class KeptHeader {
         overlay.read(of, record, ValuePart.ALL);
         keptAt = showsStore ? before : NOT_KEPT;
         return false;
+    }
+
+    private void witness() {
+        PlainReads plain = new PlainReads(store);
+        Record stored = plain.read(key);
+        if (plain.isUndisturbed(key.slot()) && !changes.isChangedSince(keptAt, key.slot())) {
+            long nowMillis = record.hasEnds() ? overlay.section().nowMillis() : 0;
+            Shortcut.KEPT_HEADER.compare(key, Appearance.of(record, nowMillis), Appearance.of(stored, nowMillis));
+        }
     }
 
     /** Whether the record is the live pointer of a collection of a type. */

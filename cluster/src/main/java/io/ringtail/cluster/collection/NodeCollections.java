@@ -26,7 +26,7 @@ public final class NodeCollections {
     final Store store;
     final NodeClock clock;
     final int heldMax;
-    final FieldCounts fieldCounts = new FieldCounts();
+    final FieldCounts fieldCounts;
     final Cache<PageId, Page> pages = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(CACHE_BYTES)
@@ -38,6 +38,7 @@ public final class NodeCollections {
     /** @param heldMax elements of a collection that is one record */
     public NodeCollections(Store store, NodeClock clock, int heldMax) {
         this.store = store;
+        this.fieldCounts = new FieldCounts(store);
         this.clock = clock;
         this.heldMax = heldMax;
     }

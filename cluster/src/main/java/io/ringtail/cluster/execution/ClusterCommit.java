@@ -23,11 +23,14 @@ import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
+import io.ringtail.engine.PlainReads;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.Witnesses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,8 +159,25 @@ final class ClusterCommit implements Commit {
 
     @Override
     public boolean maybeBury(Key key, Record state) {
-        return (isAtomic() || holdsSettledWrites(key))
+        boolean isBuried = (isAtomic() || holdsSettledWrites(key))
                 && peers.leaders().at.data.maybeBury(state);
+        if (Witnesses.ARE_ON) {
+            witness(key, state);
+        }
+        return isBuried;
+    }
+
+    /** The state of an element may lack void counts on purpose, so only the states of keys are compared. */
+    private void witness(Key key, Record state) {
+        PlainReads plain = new PlainReads(peers.local().store);
+        Record stored = plain.read(key);
+        if (!key.hasSubkey()
+                && !context.overlay.changes().touch(key)
+                && plain.isUndisturbed(key.slot())
+                && holdsOnlyWhatWasRead(key)) {
+            Shortcut.NOTHING_HELD_BESIDE.check(
+                    new Record().copyOf(state).covers(stored), () -> "at " + key + " " + state + " lacks " + stored);
+        }
     }
 
     /** A write without a leader may have read this node alone. A live key that is missing here must not be buried. */

@@ -108,6 +108,14 @@ final class Cell {
         return figure(database, 1);
     }
 
+    long allKeys() {
+        long keys = 0;
+        for (int at = 0; at < figures.length; at += FIGURES) {
+            keys += figures[at + 1];
+        }
+        return keys;
+    }
+
     /** Equal where the same keys are live. */
     long digest(int database) {
         return figure(database, 3);

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.scan;
 
 import io.ringtail.cluster.clock.WallClock;
+import io.ringtail.engine.PlainReads;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.HashSlot;
@@ -8,6 +9,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.Witnesses;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -59,6 +61,9 @@ public final class KeyspaceCensus {
     private volatile @Nullable SlotCells cells;
 
     private volatile @Nullable Census last;
+
+    /** Guarded by the lock. After the clock was set back, a scan meets keys that the cells have seen expire. */
+    private long latestMillis;
 
     public KeyspaceCensus(Store store, WallClock clock) {
         this.clock = clock;
@@ -116,7 +121,12 @@ public final class KeyspaceCensus {
             SlotCells all = cells == null ? new SlotCells(store.changes(), _ -> false) : cells;
             cells = all;
             long nowMillis = clock.millis();
+            latestMillis = Math.max(latestMillis, nowMillis);
+            PlainReads plain = Witnesses.ARE_ON && nowMillis == latestMillis ? new PlainReads(store) : null;
             int reached = all.refresh(firstSlot, endSlot, KEYS_AT_ONCE, nowMillis, scan(session, nowMillis));
+            if (plain != null && reached > firstSlot) {
+                ScanWitness.checkKeyCounts(plain, all, firstSlot, reached, scan(session, nowMillis));
+            }
             for (int slot = firstSlot; slot < reached; slot++) {
                 taker.accept(all.sumOf(slot));
             }

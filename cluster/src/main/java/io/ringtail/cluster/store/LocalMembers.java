@@ -5,7 +5,9 @@ import io.ringtail.cluster.scan.MemberCursor;
 import io.ringtail.cluster.scan.MemberOrder;
 import io.ringtail.cluster.scan.NameCursor;
 import io.ringtail.cluster.scan.PausingCursor;
+import io.ringtail.cluster.scan.ScanWitness;
 import io.ringtail.cluster.view.CriticalSection;
+import io.ringtail.engine.Store;
 import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -13,6 +15,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.Witnesses;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +49,7 @@ public final class LocalMembers {
 
     private final StoreReader source;
     private final KnownMembers known;
+    private final Store store;
     private final WriteLock exclusive;
     private final CriticalSection section;
     /** What was found ahead for the command that runs next, or runs; by the names of the keys. */
@@ -53,10 +57,11 @@ public final class LocalMembers {
     /** What all that takes. */
     private int aheadBytes;
 
-    LocalMembers(StoreReader source, KnownMembers known, WriteLock exclusive, CriticalSection section) {
+    LocalMembers(StoreReader source, KnownMembers known, Store store, CriticalSection section) {
         this.source = source;
         this.known = known;
-        this.exclusive = exclusive;
+        this.store = store;
+        this.exclusive = store.writeLock();
         this.section = section;
     }
 
@@ -104,7 +109,11 @@ public final class LocalMembers {
     private byte @Nullable [][] known(Key key, Record header, int wanted) {
         KnownMembers.Learning found = exclusive.isHeldByCurrentThread() ? foundAhead(key) : null;
         byte[][] members = found == null ? null : known.now(found, header, wanted, section.nowMillis());
-        return members != null ? members : known.some(key, header, wanted, section.nowMillis());
+        members = members != null ? members : known.some(key, header, wanted, section.nowMillis());
+        if (Witnesses.ARE_ON && members != null) {
+            ScanWitness.checkKnown(store, key, header, section.nowMillis(), members, members.length < wanted);
+        }
+        return members;
     }
 
     private KnownMembers.@Nullable Learning foundAhead(Key key) {
@@ -260,6 +269,9 @@ public final class LocalMembers {
         byte[][] all = known(key, header, Integer.MAX_VALUE);
         if (all != null) {
             return new NameCursor(key, Objects.requireNonNull(header.collectionType()), all, null, fromHash);
+        }
+        if (Witnesses.ARE_ON) {
+            ScanWitness.checkVoidTables(store, key, header, section.nowMillis());
         }
         MemberCursor scan = source.members(key, header, fromHash);
         if (fromHash == 0) {

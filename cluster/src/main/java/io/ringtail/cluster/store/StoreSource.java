@@ -33,7 +33,7 @@ public final class StoreSource implements Source {
         this.reader = reader;
         this.section = section;
         this.census = census;
-        this.members = new LocalMembers(reader, known, store.writeLock(), section);
+        this.members = new LocalMembers(reader, known, store, section);
         this.keys = new LocalKeys(this, section, store.changes());
     }
 

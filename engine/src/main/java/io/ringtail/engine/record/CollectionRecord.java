@@ -62,7 +62,7 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
                 && !begins
                 && state().isPacked()
                 && state().goesOnAsItIs(hlc, actor, changes.type().id(), seen, nowMillis)
-                && room().splicer().change(state(), hlc, actor, changes);
+                && splice(hlc, actor, changes, seen, nowMillis);
         if (!isSpliced) {
             causalState()
                     .changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
@@ -75,6 +75,15 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
             return self();
         }
         return settle();
+    }
+
+    private boolean splice(long hlc, long actor, ElementChanges changes, Context seen, long nowMillis) {
+        byte[] plain = Witnesses.ARE_ON ? HeaderWitness.changed(state(), hlc, actor, changes, seen, nowMillis) : null;
+        boolean isSpliced = room().splicer().change(state(), hlc, actor, changes);
+        if (plain != null && isSpliced) {
+            HeaderWitness.checkSpliced(state(), plain);
+        }
+        return isSpliced;
     }
 
     /** Replaces elements that this header holds, and nothing else. The event need not be the newest. */

@@ -73,7 +73,17 @@ public final class Difference {
         }
         int limit = Math.min(sizeMax, bytes.length) - RUN_OVERHEAD_MAX;
         int overwritten = size == baseSize ? encodeOverwritten(base, target, size, limit) : -1;
-        return overwritten >= 0 ? overwritten : encodeShifted(base, baseSize, target, size, limit);
+        int encoded = overwritten >= 0 ? overwritten : encodeShifted(base, baseSize, target, size, limit);
+        if (Witnesses.ARE_ON && encoded >= 0) {
+            witness(base, baseSize, encoded, Arrays.copyOf(target, size));
+        }
+        return encoded;
+    }
+
+    private void witness(byte[] base, int baseSize, int encodedSize, byte[] target) {
+        byte[] applied = new byte[RECORD_BYTES_MAX];
+        int size = Math.max(0, apply(base, baseSize, bytes, 0, encodedSize, applied));
+        Shortcut.HEADER_DIFFERENCE.compareBytes(applied, size, target);
     }
 
     /** Compares word by word, and gives up with -1 when more than a few bytes differ. */

@@ -63,6 +63,9 @@ public abstract sealed class EncodedRecord extends VisibleRecord permits Collect
         CausalRoom room = room();
         room.forgetEncoded();
         UsualHeader.decode(room.state, source, size);
+        if (Witnesses.ARE_ON) {
+            HeaderWitness.checkUsual(room.state);
+        }
         causal = true;
         shown = SHOWN_FOR_GOOD;
         showsCollection = true;

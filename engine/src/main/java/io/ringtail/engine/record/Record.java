@@ -146,8 +146,13 @@ public final class Record extends CollectionRecord {
     /** The same for a record that may be a collection. What has expired at {@code nowMillis} does not come back. */
     public Record expire(long hlc, long actor, long expireAtMillis, long nowMillis) {
         if (causal && ElementSplicer.takes(state().packed) && state().onlyEndChanges(nowMillis)) {
+            byte[] plain =
+                    Witnesses.ARE_ON ? HeaderWitness.expired(state(), hlc, actor, expireAtMillis, nowMillis) : null;
             state().expire(hlc, actor, expireAtMillis, nowMillis);
             room().splicer().renewHead(state());
+            if (plain != null) {
+                HeaderWitness.checkSpliced(state(), plain);
+            }
         } else {
             causalState().expire(hlc, actor, expireAtMillis, nowMillis);
         }

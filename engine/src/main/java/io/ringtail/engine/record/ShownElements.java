@@ -111,7 +111,11 @@ public final class ShownElements extends NamedValue {
     /** Moves on to the next; false at the end. */
     public boolean next() {
         if (walksPacked()) {
-            return packed.next() && showPacked();
+            boolean hasNext = packed.next();
+            if (Witnesses.ARE_ON && !hasNext && header().isPacked()) {
+                HeaderWitness.checkWalk(header(), nowMillis);
+            }
+            return hasNext && showPacked();
         }
         isPacked = false;
         Elements elements = header().elements();
@@ -147,7 +151,11 @@ public final class ShownElements extends NamedValue {
     /** Moves to the element of a name; false when there is none. A walk has to begin anew with {@link #of} then. */
     public boolean find(byte[] name, int offset, int size) {
         if (isPacked && (repeats == Repeats.NONE || !packed.isRepeated(name, offset, size))) {
-            if (!packed.find(name, offset, size)) {
+            boolean isFound = packed.find(name, offset, size);
+            if (Witnesses.ARE_ON && header().isPacked()) {
+                HeaderWitness.checkSearch(header(), nowMillis, isFound ? packed : null, name, offset, size);
+            }
+            if (!isFound) {
                 return false;
             }
             header().packed.found(packed);

@@ -4,6 +4,8 @@ import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.Chain.Link;
 import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.tree.ChainReplay;
 import io.ringtail.engine.tree.DeltaDraft;
 import io.ringtail.engine.tree.PageReader;
@@ -171,6 +173,11 @@ public final class ChainHandle {
             of.usedNanos = residents().host.nanos();
             residents().owned.used(of);
         }
+    }
+
+    /** Compares the resident with the pages and deltas that a header names. */
+    public void witness(Key key, Record header) {
+        ResidentWitness.checkEntries(Shortcut.KEPT_CHAIN, residents().host, key, header, kept().tree);
     }
 
     public Tree read() {

@@ -5,6 +5,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.resident.KeptElements.State;
 import io.ringtail.engine.tree.EntryBytes;
 import java.io.UncheckedIOException;
@@ -89,6 +90,9 @@ final class ElementPacker {
                 && kept.visibility == header.causal().visibilityHash()) {
             kept.isUsed = true;
             if (kept.state == State.PACKED && (kept.changed == null || refresh(kept, key, header))) {
+                if (Witnesses.ARE_ON) {
+                    witness(kept, key);
+                }
                 return kept;
             }
             boolean isOutdated = kept.state == State.UNFIT && host.nanos() - kept.sinceNanos >= UNFIT_NANOS;
@@ -106,6 +110,15 @@ final class ElementPacker {
             host.wake();
         }
         return null;
+    }
+
+    private void witness(KeptElements kept, Key key) {
+        if (scan(kept, key) instanceof Packing plain) {
+            ResidentWitness.checkElements(
+                    key,
+                    kept.copyTo(new byte[kept.size], 0),
+                    new SortedElements(plain.bytes.array(), 0, plain.bytes.size(), plain.count, kept.knownDigest()));
+        }
     }
 
     /** Takes in the elements that were written. Returns false if that needs the disk, or if they do not fit. */

@@ -77,6 +77,11 @@ public final class TreeHandle {
         return true;
     }
 
+    /** Compares a tree that has not expired with its records. */
+    public void witness() {
+        ResidentWitness.checkTree(residents().host, kept());
+    }
+
     private void hold(KeptTree kept) {
         kept.isUsed = true;
         pages.of = kept;

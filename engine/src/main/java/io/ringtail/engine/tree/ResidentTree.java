@@ -108,6 +108,10 @@ public final class ResidentTree {
         return (long) changedLeafCount() * memory.shape.leafBytes();
     }
 
+    public long count() {
+        return count;
+    }
+
     public long hlc() {
         return hlc;
     }

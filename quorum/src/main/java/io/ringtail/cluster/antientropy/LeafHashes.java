@@ -7,6 +7,7 @@ import io.ringtail.cluster.settle.Forgotten;
 import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.Witnesses;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -55,6 +56,7 @@ final class LeafHashes {
     private final LongSupplier nanoTime;
     private final Consumer<Runnable> aside;
     private final DirtyLeaves dirty;
+    private final @Nullable LeafWitness witness;
     private final AtomicBoolean hashing = new AtomicBoolean();
     private final LongAdder keysHashed = new LongAdder();
     /**
@@ -99,6 +101,7 @@ final class LeafHashes {
         this.timesBefore = times.byPartition();
         this.nanoTime = nanoTime;
         this.aside = aside;
+        this.witness = Witnesses.ARE_ON ? new LeafWitness(store, times, leafBits) : null;
         this.dirty = new DirtyLeaves(store.writeLock(), leafBits, flaws);
         this.sums = new Sums(new KeyClasses(ring), 1 << leafBits);
         this.restsUntilNanos = nanoTime.getAsLong();
@@ -197,7 +200,12 @@ final class LeafHashes {
         store.writeLock().lock();
         try {
             DirtyLeaves.Run run = beingHashed;
-            return !dirty.any(first, last) && (run == null || run.lastLeaf() < first || run.firstLeaf() > last);
+            boolean isHashed =
+                    !dirty.any(first, last) && (run == null || run.lastLeaf() < first || run.firstLeaf() > last);
+            if (witness != null && isHashed && witness.isDue()) {
+                witness.check(first, last, sums.classes, sums.ofLeaves);
+            }
+            return isHashed;
         } finally {
             store.writeLock().unlock();
         }
@@ -316,6 +324,9 @@ final class LeafHashes {
         }
 
         void run(int keysMost) {
+            if (witness != null) {
+                witness.hashing(run.firstLeaf(), run.lastLeaf());
+            }
             long[] ofLeaf = new long[of.classes.count()];
             long forgets = SettledTimes.NEVER;
             Forgotten forgotten = new Forgotten(store, times);

@@ -6,6 +6,7 @@ import io.ringtail.cluster.gossip.GossipOptions;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintOptions;
 import io.ringtail.cluster.hint.HintStore;
+import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.membership.MembershipListener;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.membership.Seed;
@@ -25,9 +26,9 @@ import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.topology.Transition;
@@ -146,6 +147,9 @@ final class RunningNode implements SimulatedNode {
             throws IOException {
         this.setup = setup;
         this.machine = setup.machine();
+        if (!setup.flaws().isEmpty()) {
+            machine.world().witnesses().mute();
+        }
         controlLoop = machine.newLoop("control");
         StoreOptions options = StoreOptions.of(DIRECTORY)
                 .withFileSystem(machine.disk())
@@ -587,6 +591,11 @@ final class RunningNode implements SimulatedNode {
         StampLayout layout = node.leadership().stamps.layout();
         int count = position < layout.size() ? layout.at(position).readableCount() : SlotStamp.NOT_IN_SYNC;
         return count == SlotStamp.NOT_IN_SYNC ? null : new Stamp(layout.at(position).base(), count);
+    }
+
+    @Override
+    public Leadership leadership() {
+        return node.leadership();
     }
 
     @Override

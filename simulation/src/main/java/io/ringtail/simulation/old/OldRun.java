@@ -3,6 +3,7 @@ package io.ringtail.simulation.old;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.SimulationOptions;
 import io.ringtail.simulation.SimulationResult;
@@ -87,7 +88,7 @@ final class OldRun {
     SimulationResult run() {
         List<Violation> violations = new ArrayList<>();
         try {
-            live();
+            liveWitnessed();
         } catch (BrokenPromise e) {
             violations.add(violation(e.checker, e.subject, e.getMessage() + heldRecords(e.subject)));
         } catch (IOException | RuntimeException | AssertionError e) {
@@ -119,6 +120,15 @@ final class OldRun {
                 .filter(_ -> pool.all.contains(key))
                 .map(node -> "\n    " + node + " holds " + Lives.held(node, key))
                 .collect(Collectors.joining());
+    }
+
+    /** A command may have caught the error of a witness. That error is the cause of whatever has followed. */
+    private void liveWitnessed() throws IOException {
+        try {
+            live();
+        } finally {
+            world.witnesses().checkAgreed();
+        }
     }
 
     private void live() throws IOException {
@@ -218,6 +228,9 @@ final class OldRun {
     /** The member is read as soon as it is back, before hints and anti-entropy hide what it believes. */
     private void readOnReturn(int index) {
         endTrouble();
+        if (Witnesses.ARE_ON) {
+            new StampWitness(cluster).checkStamps();
+        }
         client.compare(index, pool.strict);
         heal();
         client.compare(index, pool.all);
@@ -374,6 +387,9 @@ final class OldRun {
         endTrouble();
         cluster.awaitCalm();
         lives.notePlacement(pool.all);
+        if (Witnesses.ARE_ON) {
+            new StampWitness(cluster).checkStampsAndTrust(pool.strict);
+        }
     }
 
     // ---- the client's work

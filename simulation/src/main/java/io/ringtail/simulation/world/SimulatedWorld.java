@@ -1,5 +1,6 @@
 package io.ringtail.simulation.world;
 
+import io.ringtail.engine.record.Witnesses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -44,6 +45,7 @@ public final class SimulatedWorld {
     }
 
     private final long seed;
+    private final Witnesses witnesses = Witnesses.beginRun();
     private final SplittableRandom random;
     private final PriorityQueue<Event> events = new PriorityQueue<>(1024);
     private final List<SimulatedMachine> machines = new ArrayList<>();
@@ -57,6 +59,10 @@ public final class SimulatedWorld {
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         this.network = new SimulatedNetwork(this);
+    }
+
+    public Witnesses witnesses() {
+        return witnesses;
     }
 
     public long seed() {

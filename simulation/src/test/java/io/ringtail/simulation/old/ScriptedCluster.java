@@ -1,0 +1,57 @@
+package io.ringtail.simulation.old;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.scan.KnownMembers;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.simulation.world.SimulatedWorld;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The cluster of an old run, for a test that takes each step itself. Closing it fails if a witness has disagreed. */
+final class ScriptedCluster implements AutoCloseable {
+    final AgingCluster members;
+    private final SimulatedWorld world = new SimulatedWorld(1);
+    private final Requester requester = new Requester(world);
+
+    /** Begins with one node. */
+    ScriptedCluster() {
+        Keyspace sloppy = new Keyspace("sloppy:", 3, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true);
+        members = new AgingCluster(world, new Journal(world), List.of(Keyspace.DEFAULT, sloppy), Set.of());
+        join();
+    }
+
+    void join() {
+        members.node(members.join()).store().holdCompactions(true);
+        members.awaitCalm();
+    }
+
+    void awaitSync() {
+        members.awaitSync(requester);
+    }
+
+    /** Returns the last reply. */
+    String ask(int node, String... commands) {
+        List<Reply> replies = requester.ask(members.node(node), List.of(commands));
+        assertThat(replies.stream().flatMap(Requester::errors)).isEmpty();
+        return Probe.text(replies.getLast());
+    }
+
+    /** Makes a set of the members {@code a} and {@code b} whose scan is so long that a single node remembers them. */
+    void makeWornSet(String key) {
+        String removed = IntStream.range(0, 2 * KnownMembers.PASSED_MIN)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(" "));
+        ask(0, "SADD " + key + " a b " + removed, "SREM " + key + " " + removed, "SRANDMEMBER " + key + " 9");
+    }
+
+    @Override
+    public void close() {
+        members.close();
+        world.witnesses().checkAgreed();
+    }
+}
