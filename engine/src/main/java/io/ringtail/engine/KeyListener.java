@@ -2,6 +2,7 @@ package io.ringtail.engine;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TokenRanges;
 
 /**
  * Hears which keys of a store change, whoever changes them. Unlike a {@link MergeListener} it is there only while
@@ -15,4 +16,7 @@ public interface KeyListener {
     void changedInPlace(Key key, long hlc, long actor);
 
     void cleared(int database);
+
+    /** Keys are about to be dropped without a write. Some may stay after all. Called without the lock. */
+    default void discarding(TokenRanges ranges) {}
 }

@@ -397,6 +397,9 @@ public final class Store implements Closeable {
      * @return false when there was no such table left
      */
     public boolean discardNext(Supplier<TokenRanges> ranges, Set<Long> without) throws IOException {
+        if (without.isEmpty()) {
+            parts.writes.discarding(ranges.get());
+        }
         parts.writes.isDiscarding = true;
         try {
             return parts.compactor.discardOnce(ranges, without);

@@ -9,6 +9,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
+import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.resident.ResidentHost;
@@ -278,6 +279,12 @@ final class StoreWrites {
             memtables.rotateIfActive(active);
         }
         return log.commitLog().append();
+    }
+
+    void discarding(TokenRanges ranges) {
+        for (KeyListener told : keyListeners) {
+            told.discarding(ranges);
+        }
     }
 
     /** Tells of keys that have gone without a write. */

@@ -173,4 +173,14 @@ final class EarlierLivesTest {
 
         assertShows("3", continued, buriedAt(30).increment(at(second), B, 2, false));
     }
+
+    @Test
+    void anExpiryKeepsTheIncrementsThatHaveOutlivedAClearing() {
+        Record counter = counted().increment(at(3), A, 2, true).forgetThrough(at(2));
+        String before = shown(counter);
+
+        Remains.drop(counter.expire(at(9), A, 2 * NOW_MILLIS));
+
+        assertThat(shown(counter)).isEqualTo(before);
+    }
 }

@@ -274,7 +274,10 @@ public final class CollectionView implements ElementTracker {
         FieldCount counted = node.fieldCounts.beginExpire(overlay, key, header);
         change.run();
         FieldCounts.end(counted, header);
-        known.keep(key, before, header.maxHlc());
+        if (overlay.isAlone()) {
+            // In a cluster an earlier change of members may arrive later, and leave the header's time as it is.
+            known.keep(key, before, header.maxHlc());
+        }
     }
 
     KeptHeader newKeptHeader() {

@@ -42,10 +42,11 @@ final class KeptHeader {
         boolean showsStore = overlay.mayCommitEarly()
                 && overlay.versions() == null
                 && !overlay.changes().touch(of);
+        PlainReads plain = Witnesses.ARE_ON && showsStore ? new PlainReads(store) : null;
         if (showsStore && keptAt != NOT_KEPT && of.isSame(key) && !changes.isChangedSince(keptAt, of.slot())) {
             overlay.section().checkExpiry(of, record);
-            if (Witnesses.ARE_ON) {
-                witness();
+            if (plain != null) {
+                witness(plain);
             }
             return true;
         }
@@ -57,10 +58,9 @@ final class KeptHeader {
         return false;
     }
 
-    private void witness() {
-        PlainReads plain = new PlainReads(store);
+    private void witness(PlainReads plain) {
         Record stored = plain.read(key);
-        if (plain.isUndisturbed(key.slot()) && !changes.isChangedSince(keptAt, key.slot())) {
+        if (plain.isUndisturbed(key.slot())) {
             long nowMillis = record.hasEnds() ? overlay.section().nowMillis() : 0;
             Shortcut.KEPT_HEADER.compare(key, Appearance.of(record, nowMillis), Appearance.of(stored, nowMillis));
         }

@@ -43,6 +43,11 @@ public final class NodeCatalog {
         return store.changeList().diskBytes();
     }
 
+    /** Changes when this node has dropped the data of an old copy. The list does not name those keys. */
+    public long cleanedForHlc() {
+        return node.settlement().cleanedForHlc();
+    }
+
     /** Has a listener called on the control loop, after each new catalog and each new ring. */
     public void whenChanged(Runnable told) {
         listeners.add(told);

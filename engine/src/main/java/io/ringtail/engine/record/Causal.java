@@ -666,10 +666,8 @@ public final class Causal {
         }
         Sibling written = append().set(hlc, actor, tombstone, value, offset, size);
         written.superseded.copy(seen.counts);
-        int own = overAll || seen.counts.indexOf(actor) >= 0 ? -1 : context.counts.indexOf(actor);
-        if (own >= 0 && Versions.isLongBefore(context.counts.hlc(own), hlc)) {
-            // The writer's increments stay on purpose. Without this note they would be taken for remains.
-            written.superseded.raise(actor, context.counts.hlc(own), 0);
+        if (!overAll && seen.counts.indexOf(actor) < 0) {
+            keepOwnCount(written);
         }
         if (endMillis != 0) {
             written.expiries.add(endMillis, hlc, actor);
@@ -695,6 +693,14 @@ public final class Causal {
             }
         }
         context.vector.raise(actor, hlc);
+    }
+
+    /** The writer's increments stay on purpose. Without this note they would be taken for {@link Remains}. */
+    private void keepOwnCount(Sibling written) {
+        int own = context.counts.indexOf(written.actor);
+        if (own >= 0 && Versions.isLongBefore(context.counts.hlc(own), written.hlc)) {
+            written.superseded.raise(written.actor, context.counts.hlc(own), 0);
+        }
     }
 
     boolean hasOthersThanBeginnings() {
@@ -957,6 +963,7 @@ public final class Causal {
             // What was counted upon is forgotten: the end needs something that ends. One such does where a collection
             // begins: there are no two siblings of one version.
             append().set(hlc, actor, false, ZERO, 0, ZERO.length).expiries.add(endMillis, hlc, actor);
+            keepOwnCount(siblings[0]);
         }
         if (begins) {
             // What was added while others deleted is all there is: likewise.

@@ -37,7 +37,7 @@ public final class Witnesses {
     /** Throws the first difference again, if there was one. */
     public synchronized void checkAgreed() {
         if (first != null) {
-            throw first;
+            throw new AssertionError(first.getMessage(), first);
         }
     }
 

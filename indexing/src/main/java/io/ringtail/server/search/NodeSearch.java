@@ -160,7 +160,7 @@ public final class NodeSearch {
             return new Indexing.Index(database, name, 0, 0, 0, 0);
         }
         IndexStatistics counted = open.local().statistics();
-        BitSet stored = indexer.indexes().stored();
+        BitSet stored = open.stored();
         double indexedShare = 1 - (double) open.unscannedOf(stored).cardinality() / Math.max(1, stored.cardinality());
         return new Indexing.Index(
                 database, name, counted.documents(), counted.failures(), counted.diskBytes(), indexedShare);

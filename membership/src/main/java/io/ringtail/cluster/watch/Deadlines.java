@@ -1,6 +1,7 @@
 package io.ringtail.cluster.watch;
 
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.TokenRanges;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -91,7 +92,17 @@ final class Deadlines {
         }
     }
 
-    /** Like {@link #doubt}, after a write of some version, and in constant time. The deadline must not be parked. */
+    /** The same for keys that the store drops, which would look like purged ones. Reminders stay as they are. */
+    void doubt(TokenRanges ranges) {
+        byKey.values().stream()
+                .filter(each -> each.writtenHlc != 0 && !each.expected.isEmpty())
+                .map(each -> decode(each.key))
+                .filter(ranges::contains)
+                .toList()
+                .forEach(this::doubt);
+    }
+
+    /** Like {@link #doubt(Key)}, after a write of some version, and in constant time. The deadline must not be parked. */
     void outdate(Deadline known, long writtenHlc, long writer) {
         boolean isLater = Long.compareUnsigned(writtenHlc, known.writtenHlc) > 0;
         Deadline next =

@@ -11,6 +11,7 @@ import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
+import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -143,6 +144,13 @@ public final class KeyWatch {
             public void changedInPlace(Key key, long hlc, long actor) {
                 if (key.database() != Key.HIDDEN_DATABASE) {
                     listener.changed(key, hlc, actor);
+                }
+            }
+
+            @Override
+            public void discarding(TokenRanges ranges) {
+                synchronized (KeyWatch.this) {
+                    deadlines.doubt(ranges);
                 }
             }
 

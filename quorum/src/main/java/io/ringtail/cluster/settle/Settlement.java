@@ -44,6 +44,8 @@ public final class Settlement implements Books {
     private static final long KEPT_WHOLE = 65;
     private static final long KEPT_HORIZON = 66;
     private static final long KEPT_HORIZON_EPOCH = 67;
+    private static final long KEPT_FORCED_EPOCH = 69;
+    private static final long KEPT_CLEANED_FOR = 70;
 
     private static final long PERIOD_MILLIS = 1_000;
 
@@ -106,6 +108,8 @@ public final class Settlement implements Books {
 
     /** Whether a forced change has made replicas that may lack live keys from before the horizon. */
     private boolean hasForcedReplicas;
+
+    private volatile long cleanedForHlc;
     private volatile ClosedByAll closedByAll = new ClosedByAll(0, 0);
 
     /**
@@ -137,7 +141,9 @@ public final class Settlement implements Books {
         this.said = new Settled(store.kept(KEPT_CLOSED), 0, 0, 0);
         keptHorizon = new Horizon(store.kept(KEPT_HORIZON), store.kept(KEPT_HORIZON_EPOCH));
         horizon = keptHorizon;
-        times.horizon(horizon.hlc());
+        hasForcedReplicas = store.kept(KEPT_FORCED_EPOCH) > horizon.epoch();
+        times.horizon(hasForcedReplicas ? 0 : horizon.hlc());
+        cleanedForHlc = store.kept(KEPT_CLEANED_FOR);
         closeHere(said.closed());
         hints.closedThrough(said.closed());
     }
@@ -212,7 +218,13 @@ public final class Settlement implements Books {
 
     /** Notes that this copy holds nothing any more that a horizon outdates. Blocks on the disk. */
     public void keepCleanedFor(Horizon outdating) throws IOException {
-        store.keep(Map.of(KEPT_WHOLE, Math.max(keptWhole(), outdating.hlc())));
+        store.keep(Map.of(KEPT_WHOLE, Math.max(keptWhole(), outdating.hlc()), KEPT_CLEANED_FOR, outdating.hlc()));
+        cleanedForHlc = outdating.hlc();
+    }
+
+    /** The horizon for which this directory has last dropped its data; 0 if it never has. For any thread. */
+    public long cleanedForHlc() {
+        return cleanedForHlc;
     }
 
     // ---- the ring
@@ -241,6 +253,7 @@ public final class Settlement implements Books {
         if (before != null && ForcedReplicas.existBetween(before, adopted)) {
             hasForcedReplicas = true;
             times.horizon(0);
+            boolean ignored = tryKeep(Map.of(KEPT_FORCED_EPOCH, adopted.epoch()));
         }
         ring = adopted;
         keepers = keepersNow;

@@ -49,6 +49,10 @@ class SettlementTest {
         store = Store.open(options, StoreListener.NONE);
         hints = HintStore.open(options, HintOptions.of(1 << 20, 3_600_000, 1 << 20), StoreListener.NONE);
         session = store.session();
+        start();
+    }
+
+    private void start() {
         Settlement.Clock clock = new Settlement.Clock() {
             @Override
             public boolean isTrusted() {
@@ -130,5 +134,27 @@ class SettlementTest {
         comparedWithAll(handedOver, 300);
         assertThat(isGiven(0, 52)).as("a key that is there is taken for what it is").isEqualTo(Acceptance.ACCEPTED);
         assertThat(times.byPartition().whole()[0]).isEqualTo(300);
+    }
+
+    /** Its writes would begin with a floor, which hides what only the former replica holds. */
+    @Test
+    void aReplicaByForceHasNoHorizonAfterARestart() {
+        Topology before = four();
+        adopt(before);
+        settlement.heardOf(new Horizon(100, before.epoch()));
+        comparedWithAll(before, 100);
+        loop.pass(10);
+        start();
+        adopt(before);
+        assertThat(times.horizon()).isEqualTo(100);
+
+        Keyspace wider = new Keyspace("single:", 3, ConsistencyLevel.ONE, ConsistencyLevel.ONE, false);
+        Topology forced = before.next(before.members(), before.owners(), List.of(Keyspace.DEFAULT, wider));
+        adopt(forced);
+        assertThat(times.horizon()).isZero();
+
+        start();
+        adopt(forced);
+        assertThat(times.horizon()).as("after the restart").isZero();
     }
 }

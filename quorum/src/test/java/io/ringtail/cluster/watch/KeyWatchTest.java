@@ -8,18 +8,22 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,6 +67,28 @@ class KeyWatchTest implements KeyWatch.Listener {
         ends.forEach((key, end) -> expected.add(key + " at " + end));
         expired.removeAll(optional);
         assertThat(expired).as("-Dringtail.seed=" + seed).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void aKeyThatHasMovedAwayDoesNotExpireHere() throws IOException {
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(new SimulatedFileSystem())
+                .withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20)
+                .withTombstoneRule(TombstoneRule.KEEP);
+        try (Store store = Store.open(options, StoreListener.NONE)) {
+            new KeyWatch(store, this::nowMillis, loop, 1 << 20, this).start();
+            Random random = new Random(1);
+            for (int key = 0; key < 10; key++) {
+                write(store, key, random);
+            }
+            store.flush();
+            TokenRanges moved = new TokenRanges.Builder().add(0, -1).build().only(key -> key.userKey()[0] < '5');
+            assertThat(store.discardNext(() -> moved, new HashSet<>())).isTrue();
+            loop.pass(10_000);
+        }
+        ends.keySet().removeIf(key -> key < 5);
+        ends.forEach((key, end) -> expected.add(key + " at " + end));
+        assertThat(expired).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     private void write(Store store, int key, Random random) {

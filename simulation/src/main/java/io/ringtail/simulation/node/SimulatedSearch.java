@@ -158,7 +158,9 @@ final class SimulatedSearch {
                 Key key = cursor.key();
                 if (index.prefixes().covers(key)
                         && !key.hasSubkey()
-                        && ring.stores(node.selfId(), ring.topology().partitionOf(key.token()))
+                        && ring.replicas(
+                                        ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize()), key.token())
+                                .contains(ring.topology().indexOf(node.selfId()))
                         && reader.read(index, KeyReader.idOf(key), selection, null) instanceof Content content) {
                     documents.add(document(key.userKey(), text(content.byName().getOrDefault(path, new byte[0]))));
                 }

@@ -47,6 +47,10 @@ final class AgingCluster implements AutoCloseable {
     private final Map<Integer, SimulatedNode> members = new TreeMap<>();
 
     AgingCluster(SimulatedWorld world, Journal journal, List<Keyspace> keyspaces, Set<Flaw> flaws) {
+        this(world, journal, keyspaces, flaws, false);
+    }
+
+    AgingCluster(SimulatedWorld world, Journal journal, List<Keyspace> keyspaces, Set<Flaw> flaws, boolean hasSearch) {
         this.world = world;
         this.journal = journal;
         this.random = world.newRandom();
@@ -54,7 +58,8 @@ final class AgingCluster implements AutoCloseable {
         this.flaws = flaws;
         dataLoops = 1 + random.nextInt(2);
         mending = random.nextInt(4) == 0 ? Mending.REPAIR : Mending.HINTS_AND_REPAIR;
-        program = new Program(ProtocolVersion.NEWEST, random.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC);
+        program = new Program(
+                ProtocolVersion.NEWEST, random.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC, hasSearch);
     }
 
     int size() {

@@ -37,10 +37,14 @@ final class Requester {
 
     /** @param commands with blanks between their words */
     List<Reply> ask(SimulatedNode node, List<String> commands) {
+        return ask(node, ConsistencyLevel.QUORUM, commands);
+    }
+
+    List<Reply> ask(SimulatedNode node, ConsistencyLevel level, List<String> commands) {
         List<Reply> replies = new ArrayList<>();
         List<List<String>> requests = commands.stream().map(Requester::words).toList();
         Entrance entrance = node.entrance(pipelineCount++ % CONNECTIONS);
-        entrance.loop().arrive(0, () -> entrance.pipeline(ConsistencyLevel.QUORUM, requests, replies::add));
+        entrance.loop().arrive(0, () -> entrance.pipeline(level, requests, replies::add));
         commandCount += commands.size();
         for (long until = world.nowNanos() + PATIENCE_NANOS; replies.size() < commands.size(); ) {
             if (world.nowNanos() > until) {

@@ -6,7 +6,9 @@ import io.ringtail.cluster.scan.KnownMembers;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.world.SimulatedWorld;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,7 +23,9 @@ final class ScriptedCluster implements AutoCloseable {
     /** Begins with one node. */
     ScriptedCluster() {
         Keyspace sloppy = new Keyspace("sloppy:", 3, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true);
-        members = new AgingCluster(world, new Journal(world), List.of(Keyspace.DEFAULT, sloppy), Set.of());
+        Keyspace single = new Keyspace("single:", 1, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
+        members =
+                new AgingCluster(world, new Journal(world), List.of(Keyspace.DEFAULT, single, sloppy), Set.of(), true);
         join();
     }
 
@@ -30,13 +34,38 @@ final class ScriptedCluster implements AutoCloseable {
         members.awaitCalm();
     }
 
+    void leave(int node) {
+        members.beginLeave(node);
+        members.endLeave(node);
+        members.awaitCalm();
+    }
+
+    /** Deletes keys, and waits until the members have forgotten them. */
+    void purge(List<String> keys) throws IOException {
+        keys.forEach(key -> ask(0, "DEL " + key));
+        long nowMillis = members.nowMillis();
+        // Space is given back ten seconds after a move.
+        members.pass(12_000);
+        for (SimulatedNode node : members.running()) {
+            members.await(
+                    "deletions settle",
+                    () -> keys.stream().allMatch(key -> AgingCluster.isSettledAt(node, key, nowMillis)));
+            node.store().flush();
+            node.store().compact();
+        }
+    }
+
     void awaitSync() {
         members.awaitSync(requester);
     }
 
     /** Returns the last reply. */
     String ask(int node, String... commands) {
-        List<Reply> replies = requester.ask(members.node(node), List.of(commands));
+        return ask(node, ConsistencyLevel.QUORUM, commands);
+    }
+
+    String ask(int node, ConsistencyLevel level, String... commands) {
+        List<Reply> replies = requester.ask(members.node(node), level, List.of(commands));
         assertThat(replies.stream().flatMap(Requester::errors)).isEmpty();
         return Probe.text(replies.getLast());
     }

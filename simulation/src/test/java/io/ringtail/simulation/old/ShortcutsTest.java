@@ -64,6 +64,7 @@ final class ShortcutsTest {
 
     private static void changeCollections(ScriptedCluster cluster, int round) {
         cluster.ask(0, "HSET hash a " + round, "HSET hash b " + round, "HGET hash a", "HGETALL hash");
+        cluster.ask(0, "EXPIRE hash " + (1000 + round), "HGET hash a");
         cluster.ask(0, "RPUSH list" + " element".repeat(5), "RPUSH list" + " element".repeat(5), "LLEN list");
     }
 

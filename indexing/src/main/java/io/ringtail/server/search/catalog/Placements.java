@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,19 @@ public final class Placements {
         }
         List<ReplicaGroup> groups = ofRing.groups.computeIfAbsent(replication, _ -> groupsOf(ring, replication));
         return new IndexPlacement(ring, keyspaces, partitionsOf(ring, prefixes), groups);
+    }
+
+    /** The partitions in which a member is a replica of keys with some prefixes, or becomes one. */
+    public static BitSet storedBy(long memberId, Ring ring, List<byte[]> prefixes) {
+        int member = ring.topology().indexOf(memberId);
+        BitSet partitions = new BitSet();
+        for (Keyspace keyspace : keyspacesOf(ring, prefixes)) {
+            IntStream.range(0, ring.topology().partitions())
+                    .filter(partition ->
+                            member >= 0 && ring.replicasOf(keyspace, partition).contains(member))
+                    .forEach(partitions::set);
+        }
+        return partitions;
     }
 
     private static List<Keyspace> keyspacesOf(Ring ring, List<byte[]> prefixes) {

@@ -213,7 +213,7 @@ public final class Indexer {
 
     private void apply(ChangePage page, KeyReader reader) throws IOException {
         for (OpenIndex index : indexes.all()) {
-            if (page.isBroken() || index.hasMissedClearing()) {
+            if (page.isBroken() || index.hasMissedClearing() || index.hasMissedDrop()) {
                 scan = null;
                 index.scanAgain();
             }
@@ -227,9 +227,9 @@ public final class Indexer {
                 continue;
             }
             Key key = name.database() == Key.HIDDEN_DATABASE ? nameOfInode(name) : name;
-            if (key != null && indexes.stored().get(topology.partitionOf(key.token()))) {
+            if (key != null) {
                 for (OpenIndex index : indexes.all()) {
-                    if (index.index().prefixes().covers(key)) {
+                    if (index.index().prefixes().covers(key) && index.stored().get(topology.partitionOf(key.token()))) {
                         index.update(reader, KeyReader.idOf(key));
                     }
                 }
@@ -283,13 +283,13 @@ public final class Indexer {
     /** Indexes that lack the same partition share its scan. */
     private @Nullable PartitionScan nextScan() {
         for (OpenIndex lacking : indexes.all()) {
-            int partition = lacking.unscannedOf(indexes.stored()).nextSetBit(0);
+            int partition = lacking.unscannedOf(lacking.stored()).nextSetBit(0);
             if (partition >= 0) {
                 return new PartitionScan(
                         node.ring(),
                         partition,
                         indexes.all().stream()
-                                .filter(index -> !index.isScanned(partition))
+                                .filter(index -> index.stored().get(partition) && !index.isScanned(partition))
                                 .toList());
             }
             lacking.noteBuilt();

@@ -11,6 +11,7 @@ import io.ringtail.search.content.Selection;
 import io.ringtail.search.index.LocalIndex;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.search.catalog.IndexPlacement;
+import io.ringtail.server.search.catalog.Placements;
 import io.ringtail.server.search.catalog.SearchIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ public final class OpenIndex {
     private static final String SCANNED = "scanned";
     private static final String NODE = "node";
     private static final String FLOOR = "floor";
+    private static final String CLEANED = "cleaned";
     private static final int EXPIRED_AT_ONCE_MAX = 256;
     private static final int IDLE_SECONDS_MIN = 2;
 
@@ -54,6 +56,11 @@ public final class OpenIndex {
 
     /** The time through which the database was cleared when the scan began. */
     private long floor;
+
+    /** The horizon for which the node had last dropped an old copy when the scan began. */
+    private volatile long cleanedForHlc;
+
+    private volatile BitSet stored = new BitSet();
 
     /** Searches see all changes up to here; null while they may not. */
     private volatile ChangePage.@Nullable End shown;
@@ -83,6 +90,8 @@ public final class OpenIndex {
         Map<String, String> notes = local.committed();
         mayHaveStale = !notes.isEmpty();
         floor = notes.isEmpty() ? floorOfStore() : Long.parseLong(notes.getOrDefault(FLOOR, "0"));
+        cleanedForHlc =
+                notes.isEmpty() ? node.catalog().cleanedForHlc() : Long.parseLong(notes.getOrDefault(CLEANED, "0"));
         // Files that were copied from another node follow another change list.
         scanned = Long.toString(node.selfId()).equals(notes.get(NODE))
                 ? BitSet.valueOf(HexFormat.of().parseHex(notes.getOrDefault(SCANNED, "")))
@@ -95,6 +104,11 @@ public final class OpenIndex {
 
     public LocalIndex local() {
         return local;
+    }
+
+    /** The partitions in which this node is a replica of its keys, or becomes one. Nobody changes the set. */
+    public BitSet stored() {
+        return stored;
     }
 
     /** Those of some partitions that a scan has yet to go over. */
@@ -131,6 +145,7 @@ public final class OpenIndex {
     public ChangePage.@Nullable End currentEnd() {
         ChangePage.End end = shown;
         return end != null
+                        && !hasMissedDrop()
                         && node.store().changeList().endsAt(end)
                         && local.nextExpiryMillis() > node.clock().nowMillis()
                 ? end
@@ -165,6 +180,10 @@ public final class OpenIndex {
         return floor != floorOfStore();
     }
 
+    boolean hasMissedDrop() {
+        return cleanedForHlc != node.catalog().cleanedForHlc();
+    }
+
     private long floorOfStore() {
         return node.store().floor(index.entry().database());
     }
@@ -172,14 +191,18 @@ public final class OpenIndex {
     void scanAgain() throws IOException {
         scanned = new BitSet();
         rescans = rescans + 1;
+        cleanedForHlc = node.catalog().cleanedForHlc();
         floor = floorOfStore();
         // The scan looks for documents whose keys are gone among those that were shown.
         local.refresh();
         mayHaveStale = local.statistics().documents() > 0;
     }
 
-    /** Forgets all other partitions. Returns whether it had scanned any of them. */
-    boolean retain(Ring ring, BitSet partitions) throws IOException {
+    /** Forgets the partitions whose keys are elsewhere. Returns whether it had scanned any of them. */
+    boolean retain(Ring ring) throws IOException {
+        BitSet partitions =
+                Placements.storedBy(node.selfId(), ring, index.definition().prefixes());
+        stored = partitions;
         BitSet kept = (BitSet) scanned.clone();
         kept.and(partitions);
         boolean hasLost = !kept.equals(scanned);
@@ -275,6 +298,8 @@ public final class OpenIndex {
                 Long.toString(node.selfId()),
                 FLOOR,
                 Long.toString(floor),
+                CLEANED,
+                Long.toString(cleanedForHlc),
                 SCANNED,
                 HexFormat.of().formatHex(scanned.toByteArray()));
     }

@@ -6,7 +6,6 @@ import io.ringtail.search.index.IndexHome;
 import io.ringtail.server.search.catalog.Indexes;
 import io.ringtail.server.search.catalog.SearchIndex;
 import java.io.IOException;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,6 @@ public final class OpenIndexes {
     /** Indexes that searches have found damaged. */
     private final Set<OpenIndex> damaged = ConcurrentHashMap.newKeySet();
 
-    private volatile BitSet stored = new BitSet();
     private @Nullable Ring ring;
     private @Nullable IndexHome home;
     private long newestOpened;
@@ -53,11 +50,6 @@ public final class OpenIndexes {
 
     public Collection<OpenIndex> all() {
         return open.values();
-    }
-
-    /** The partitions of which this node is a replica, or becomes one. Nobody changes the set. */
-    public BitSet stored() {
-        return stored;
     }
 
     /** Has the files of an index deleted, and built anew. */
@@ -102,15 +94,10 @@ public final class OpenIndexes {
     }
 
     private boolean followRing(Ring now) throws IOException {
-        BitSet partitions = new BitSet();
-        IntStream.range(0, now.topology().partitions())
-                .filter(partition -> now.stores(node.selfId(), partition))
-                .forEach(partitions::set);
-        stored = partitions;
         ring = now;
         boolean hasLost = false;
         for (OpenIndex index : open.values()) {
-            hasLost |= index.retain(now, partitions);
+            hasLost |= index.retain(now);
         }
         return hasLost;
     }
@@ -120,7 +107,7 @@ public final class OpenIndexes {
         OpenIndex opened = new OpenIndex(index, home().open(index.fileName(), index.definition()), node, isNew);
         newestOpened = Math.max(newestOpened, index.id());
         open.put(index.id(), opened);
-        return opened.retain(now, stored);
+        return opened.retain(now);
     }
 
     /** Drops what is not committed. */

@@ -50,7 +50,7 @@ final class PartitionScan {
 
     /** Whether it may go on: the partition is still here, and so are its indexes. */
     boolean isOf(OpenIndexes open) {
-        return open.stored().get(partition) && indexes.stream().allMatch(index -> open.find(index.index()) == index);
+        return indexes.stream().allMatch(index -> index.stored().get(partition) && open.find(index.index()) == index);
     }
 
     /** Returns what is left of a cost; more than 0 only if the partition is done. */
