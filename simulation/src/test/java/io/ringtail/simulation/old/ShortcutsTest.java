@@ -3,6 +3,13 @@ package io.ringtail.simulation.old;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
+import io.ringtail.engine.StoreOptions;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.record.Witnesses;
 import java.io.IOException;
@@ -77,6 +84,29 @@ final class ShortcutsTest {
                 .join();
 
         assertThatThrownBy(run::checkAgreed).hasMessageContaining("KEY_COUNT");
+    }
+
+    @Test
+    void aRecordThatOnlyClaimsToBeWholeIsFoundByItsWriterAndByAReader() throws IOException {
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(new SimulatedFileSystem())
+                .withSizes(1 << 20, 0, 1 << 20, 1 << 20)
+                .withoutThreads();
+        Key key = new Key().set(0, new byte[1]);
+        try (Store store = Store.open(options, StoreListener.NONE);
+                StoreSession session = store.session()) {
+            store.writeLock().runLocked(() -> session.merge(key, new Record().increment(1, 1, 5, false)));
+            store.flush();
+            Runnable write = () -> session.acceptWhole(key, new Record().increment(2, 2, 1, false));
+
+            Witnesses run = Witnesses.beginRun();
+            assertThatThrownBy(() -> store.writeLock().runLocked(write)).hasMessageContaining("WHOLE_RECORD");
+            run.mute();
+            store.writeLock().runLocked(write);
+
+            Witnesses ignored = Witnesses.beginRun();
+            assertThatThrownBy(() -> session.get(key, new Record(), true)).hasMessageContaining("EARLY_END_OF_LOOKUP");
+        }
     }
 
     @Test
