@@ -135,6 +135,6 @@ class AmnesiaTest {
                 .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        SeedRange.assertFindsInStrictRun("Linearizability", 262, options);
+        SeedRange.assertFindsInStrictRun("Linearizability", 53, options);
     }
 }
