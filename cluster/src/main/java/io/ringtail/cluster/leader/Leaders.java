@@ -109,4 +109,9 @@ public final class Leaders {
             at.node.renew(at.node.shards().of(in.readLong()), in.readLong());
         }
     }
+
+    /** Runs a step behind the proposals that this loop has been sent so far, even if one of them has to come again. */
+    public void afterEarlierProposals(Runnable then) {
+        follower.repeats.whenArrived(then);
+    }
 }

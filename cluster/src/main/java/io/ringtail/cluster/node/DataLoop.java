@@ -401,4 +401,9 @@ public final class DataLoop implements TransportListener, PeerRequests {
         /** A member asks. {@code body} stands behind the id, and is valid until this returns. */
         void request(ReplyPath from, long id, MessageReader body);
     }
+
+    /** See {@link Leaders#afterEarlierProposals}. */
+    public void afterEarlierProposals(Runnable then) {
+        leaders.afterEarlierProposals(then);
+    }
 }

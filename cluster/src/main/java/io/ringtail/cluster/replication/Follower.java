@@ -29,6 +29,8 @@ public final class Follower {
 
     private static final Runnable NO_ANSWERS = () -> {};
 
+    public final AwaitedRepeats repeats;
+
     final EntryApplier applier;
     final Admission admission;
 
@@ -40,6 +42,7 @@ public final class Follower {
 
     public Follower(ShardLoop at, EntryLog log) {
         this.log = log;
+        this.repeats = new AwaitedRepeats(at);
         this.admission = new Admission(at);
         this.at = at;
         this.node = at.node;
@@ -52,7 +55,8 @@ public final class Follower {
         long proposalId = in.readLong();
         byte[] body = in.readBytes(in.remaining());
         boolean isAbridged = body.length > 0 && body[0] == LogEntry.APPLY_ABRIDGED;
-        // The keys of an abridged proposal cannot be read before the bases are locked, so the leader tells their stripes.
+        repeats.arrived(proposalId);
+        // Abridged keys cannot be read before the bases are locked, so the leader tells their stripes.
         long stripes = isAbridged ? in.readLong() : 0;
         ProposalStamps stamps = ProposalStamps.read(in, epoch, node.stamps.layout());
         Finding reads = judgeReads(from, epoch, in);
@@ -61,6 +65,9 @@ public final class Follower {
         boolean mayHold = reads == Finding.OUT_OF_SYNC && body.length > 0 && LogEntry.awaitsCommit(body[0]);
         if (reads != Finding.CONFIRMED && !mayHold && log.find(proposalId) == null) {
             Verdict admitted = admission.admit(from.memberId(), epoch, null, 0);
+            if (body.length > 0 && body[0] != LogEntry.CHECK && !LogEntry.awaitsCommit(body[0])) {
+                repeats.expect(proposalId);
+            }
             answerProposal(from, id, admitted == Verdict.ACCEPTED ? Verdict.UNCONFIRMED : admitted, false, passOn);
             return;
         }
@@ -68,6 +75,9 @@ public final class Follower {
             body[0] = LogEntry.APPLY;
             node.locked(stripes, () -> {
                 Verdict verdict = acceptAbridged(from.memberId(), epoch, proposalId, body, stamps);
+                if (verdict == Verdict.NO_BASE) {
+                    repeats.expect(proposalId);
+                }
                 answerProposal(from, id, verdict, true, passOn);
             });
             return;

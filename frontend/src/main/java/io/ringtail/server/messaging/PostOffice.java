@@ -202,7 +202,8 @@ public final class PostOffice {
             }
         }
         if (id != 0 && (flags & Mailbag.AFTER_EXPIRIES) != 0) {
-            messaging.expiries().whenDelivered(() -> execute(() -> acknowledge(from, id)));
+            Objects.requireNonNull(links).afterEarlierProposals(
+                    () -> messaging.expiries().whenDelivered(() -> execute(() -> acknowledge(from, id))));
         } else if (id != 0) {
             messaging.tracking().flush();
             acknowledge(from, id);
