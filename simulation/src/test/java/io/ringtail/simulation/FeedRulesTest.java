@@ -2,6 +2,7 @@ package io.ringtail.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.engine.Store;
 import java.util.Comparator;
@@ -84,6 +85,25 @@ class FeedRulesTest {
             stage.pass(4_000);
 
             assertThat(events(stage, 0)).endsWith("expired k");
+        }
+    }
+
+    @Test
+    void aReplacedRunPutsNoOlderStateBehindANewerOne() {
+        assertThat(afterLateAppend()).endsWith("del k");
+        assertThat(afterLateAppend(Flaw.FORMER_POSITION_UNCHECKED)).endsWith("del k", "set k");
+    }
+
+    /** The append of a run that has read the key before its deletion arrives after that of the next run. */
+    private static List<String> afterLateAppend(Flaw... flaws) {
+        try (Stage stage = Stage.withSearch(3, flaws)) {
+            assertThat(stage.ask(0, CREATE + ";SET k 1")).isEqualTo("OK");
+            stage.pass(2_000);
+            assertThat(stage.ask(0, "DEL k")).isEqualTo("1");
+            stage.pass(2_000);
+            assertThat(stage.ask(1, "EXISTS s:position{s}")).isEqualTo("1");
+            stage.ask(1, "RT.FEEDADD s s:position{s} NOMKSTREAM former next 4 event set key k");
+            return events(stage, 0);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +15,7 @@ class FeedRunsTest {
     private static final SimulationOptions FEED =
             SimulationOptions.DEFAULT.withWorkloads(Set.of(StrictWorkload.Kind.FEED));
 
-    /** The seeds with which the flaws are found are among these, so they fail by their flaws alone. */
+    /** The seed with which the flaw is found is among these, so it fails by its flaw alone. */
     @ParameterizedTest
     @CsvSource({"1, 1, 3", "3, 11, 12"})
     void aFeedFollowsItsKeys(int nodes, long firstSeed, long lastSeed) {
@@ -26,10 +27,9 @@ class FeedRunsTest {
         assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
     }
 
-    @ParameterizedTest
-    @CsvSource({"START_WITHOUT_LISTING, 1, LastEntryIsState, 1", "FORMER_POSITION_UNCHECKED, 3, LastEntryIsState, 12"})
-    void aFlawOfFeedsIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
+    @Test
+    void aStartThatListsNoChangesIsFound() {
         SeedRange.assertFindsInStrictRun(
-                checker, knownSeed, FEED.withNodes(nodes).withFlaws(Set.of(flaw)));
+                "LastEntryIsState", 1, FEED.withNodes(1).withFlaws(Set.of(Flaw.START_WITHOUT_LISTING)));
     }
 }
