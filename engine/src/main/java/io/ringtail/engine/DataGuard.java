@@ -21,9 +21,9 @@ public final class DataGuard {
     }
 
     /**
-     * Says that the stores of one node may get content of a version of the node protocol. The version falls only if none
-     * of them was ever written to. A store whose manifest cannot be written refuses writes until it can. Blocks on the
-     * disk if the version changes. One thread at a time calls it.
+     * Says that the stores of one node may get content of a version of the node protocol. The version falls only if
+     * none of them was ever written to. A store whose manifest cannot be written refuses writes until it can. Blocks on
+     * the disk if the version changes. One thread at a time calls it.
      */
     public static void mark(List<Store> stores, int protocolVersion) {
         int version = DataVersion.of(protocolVersion);

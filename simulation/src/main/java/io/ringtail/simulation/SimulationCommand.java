@@ -50,7 +50,8 @@ public final class SimulationCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "COUNT",
             defaultValue = "0",
-            description = "of each cluster (default: 3 to 6, with --strict also 1, with --old 1 to 7, as the seed says)")
+            description = "of each cluster (default: 3 to 6, with --strict also 1, with --old 1 to 7,"
+                    + " as the seed says)")
     private int nodes;
 
     @Option(names = "--strict", description = "check that counters, locks, queues and transfers are linearizable")

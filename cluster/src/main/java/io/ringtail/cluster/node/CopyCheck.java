@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps an old copy of a data directory from bringing back what was deleted since. A node that starts on a copy is in
  * {@link Quarantine} until the other members have reported their {@link Horizon}s. It drops what the
- * {@link CopyVerdict} condemns, and then catches up like any node with amnesia. Every other node asks too, once, so that
- * new members inherit the horizon.
+ * {@link CopyVerdict} condemns, and then catches up like any node with amnesia. Every other node asks too, once, so
+ * that new members inherit the horizon.
  *
  * <p>The data are dropped rather than compared, because no replica can tell a forgotten deletion from a missed write.
  *

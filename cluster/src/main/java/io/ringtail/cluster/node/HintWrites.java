@@ -58,7 +58,8 @@ final class HintWrites implements HintSender {
     private static boolean isRefusedForClock(MessageReader answer, HintBatch batch) {
         ReplicaFormat.Hider[] hiders = ReplicaFormat.readHiders(answer, batch.count());
         return hiders != null
-                && Arrays.stream(hiders).anyMatch(each -> each != null && each.hlc() == ReplicaFormat.REFUSED_FOR_CLOCK);
+                && Arrays.stream(hiders)
+                        .anyMatch(each -> each != null && each.hlc() == ReplicaFormat.REFUSED_FOR_CLOCK);
     }
 
     /** On the sender's event loop. */

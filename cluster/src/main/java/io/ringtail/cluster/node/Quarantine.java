@@ -14,8 +14,8 @@ import io.ringtail.cluster.transport.Transport;
 import java.util.Objects;
 
 /**
- * The data links of a node that has started on a copy of its directory. Until the {@link CopyCheck} has ended, no record,
- * entry or vote passes them in either direction. Confined to its event loop.
+ * The data links of a node that has started on a copy of its directory. Until the {@link CopyCheck} has ended, no
+ * record, entry or vote passes them in either direction. Confined to its event loop.
  */
 final class Quarantine implements Transport {
     private static final Refusal REFUSAL =

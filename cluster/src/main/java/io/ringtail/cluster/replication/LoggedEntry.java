@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link LogEntry} as the restore of a backup finds it in a commit log. Two are equal if they have the same fences and
- * changes. Immutable.
+ * A {@link LogEntry} as the restore of a backup finds it in a commit log. Two are equal if they have the same fences
+ * and changes. Immutable.
  */
 public final class LoggedEntry {
     /** Finds the content of a chunk. */

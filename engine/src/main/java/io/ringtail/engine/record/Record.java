@@ -191,7 +191,9 @@ public final class Record extends CollectionRecord {
         return settle();
     }
 
-    /** Gives a causal record a floor below all that it needs. A counter also needs the sums that it has gone on from. */
+    /**
+     * Gives a causal record a floor below all that it needs. A counter also needs the sums that it has gone on from.
+     */
     public Record hideAllSuperseded(long floorActor) {
         long oldest = minHlc();
         for (int i = 0; i < causal().siblingCount(); i++) {

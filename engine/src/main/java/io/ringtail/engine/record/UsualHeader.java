@@ -33,7 +33,8 @@ final class UsualHeader {
 
     /** Whether the record in {@code bytes[0, size)}, which this process has written, is such a header. */
     static boolean matches(byte[] bytes, int size) {
-        if (size <= ELEMENTS || bytes[0] != CausalFormat.KIND_ELEMENTS || (bytes[FLAGS] & ~ContextFormat.FLAG_FLOOR) != 0) {
+        if (size <= ELEMENTS || bytes[0] != CausalFormat.KIND_ELEMENTS
+                || (bytes[FLAGS] & ~ContextFormat.FLAG_FLOOR) != 0) {
             return false;
         }
         int shift = shiftOf(bytes);

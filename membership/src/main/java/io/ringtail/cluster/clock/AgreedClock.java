@@ -15,9 +15,10 @@ import java.util.function.LongSupplier;
  * median is kept as a <i>base</i>: its distance from this node's monotonic clock. So a jump of the wall clock is
  * ignored from its first moment, before any other member is asked.
  *
- * <p>The median is ambiguous if the clocks are split in halves, or if members are silent. Then the time goes on that was
- * confirmed before, also for a node that has just started. If there is none, the time is <i>disputed</i>: keys expire by
- * the earlier time, and new lifetimes count from the later one. So no key ends early, whichever clock is right.
+ * <p>The median is ambiguous if the clocks are split in halves, or if members are silent. Then the time goes on that
+ * was confirmed before, also for a node that has just started. If there is none, the time is <i>disputed</i>: keys
+ * expire by the earlier time, and new lifetimes count from the later one. So no key ends early, whichever clock is
+ * right.
  *
  * <p>Any thread may read it. One thread at a time changes it.
  */

@@ -1,7 +1,8 @@
 package io.ringtail.cluster.clock;
 
 /**
- * What one member knows of the time. A <i>base</i> is how far a time is ahead of this node's monotonic clock. Immutable.
+ * What one member knows of the time. A <i>base</i> is how far a time is ahead of this node's monotonic clock.
+ * Immutable.
  *
  * @param wallBaseMillis of the member's own clock
  * @param agreedBaseMillis of the time that the member goes by

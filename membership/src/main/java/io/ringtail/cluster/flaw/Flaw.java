@@ -199,7 +199,9 @@ public enum Flaw {
     /** Replicas take keys from a node that runs on an old copy, although their deletion has been settled since. */
     OLD_COPY_BELIEVED,
 
-    /** A key whose dead record may have been purged somewhere is written again without a floor that hides that record. */
+    /**
+     * A key whose dead record may have been purged somewhere is written again without a floor that hides that record.
+     */
     LIFE_WITHOUT_FLOOR,
 
     /** A node keeps the stamps of the slots that it has handed over, and goes on from them when the slots return. */

@@ -102,7 +102,9 @@ final class Deadlines {
                 .forEach(this::doubt);
     }
 
-    /** Like {@link #doubt(Key)}, after a write of some version, and in constant time. The deadline must not be parked. */
+    /**
+     * Like {@link #doubt(Key)}, after a write of some version, and in constant time. The deadline must not be parked.
+     */
     void outdate(Deadline known, long writtenHlc, long writer) {
         boolean isLater = Long.compareUnsigned(writtenHlc, known.writtenHlc) > 0;
         Deadline next =

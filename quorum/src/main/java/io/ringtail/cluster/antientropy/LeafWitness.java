@@ -12,9 +12,9 @@ import io.ringtail.engine.record.Shortcut;
 import java.util.Arrays;
 
 /**
- * Hashes leaves again that {@link LeafHashes} takes for unchanged. A flush or a compaction may drop dead versions without
- * marking their leaf, which only costs a needless listing. So a sum is compared while the tables are those that it was
- * made of. Safe for concurrent use.
+ * Hashes leaves again that {@link LeafHashes} takes for unchanged. A flush or a compaction may drop dead versions
+ * without marking their leaf, which only costs a needless listing. So a sum is compared while the tables are those that
+ * it was made of. Safe for concurrent use.
  */
 final class LeafWitness {
     /** Replicas compare the same sums again and again. A prime comes to each partition in turn. */

@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to ask for a stretch of keys, and how long the stretch can be: members among which every key of it, of any wanted
- * keyspace, has as many replicas as a read of it asks. Pure, but for what it is told of others' reachability. Confined
- * to one call.
+ * Whom to ask for a stretch of keys, and how long the stretch can be: members among which every key of it, of any
+ * wanted keyspace, has as many replicas as a read of it asks. Pure, but for what it is told of others' reachability.
+ * Confined to one call.
  *
  * <p>A stretch grows, partition by partition, until it needs more than {@value #MAX_ASKED} members: so in a small
  * cluster the whole ring is one stretch, and in a large one a walk does not ask anew for each of thousands of

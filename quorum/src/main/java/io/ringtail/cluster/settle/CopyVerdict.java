@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 
 /**
  * Which keys of a copied data directory have to go, by what other members report. A key goes only if the copy is
- * {@linkplain Horizon#outdates outdated}, and another replica of the key has a later state. So the only replica of a key
- * keeps it, and so does the newest of several copies. Immutable.
+ * {@linkplain Horizon#outdates outdated}, and another replica of the key has a later state. So the only replica of a
+ * key keeps it, and so does the newest of several copies. Immutable.
  */
 public final class CopyVerdict {
     private final Ring ring;

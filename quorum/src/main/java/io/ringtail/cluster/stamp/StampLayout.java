@@ -69,8 +69,8 @@ public final class StampLayout {
     }
 
     /**
-     * A stamp ends when its slot leaves this node, even if the node holds no record of the slot. The other replicas count
-     * on, and a majority of returned replicas would give out their counts a second time.
+     * A stamp ends when its slot leaves this node, even if the node holds no record of the slot. The other replicas
+     * count on, and a majority of returned replicas would give out their counts a second time.
      */
     private void resetMoved(StampLayout following) {
         int slotsEach = HashSlot.COUNT

@@ -165,7 +165,8 @@ public final class Rebalancer {
         if (!acts(topology)) {
             // The acting member does not know what an operator has told this one.
             boolean mayRemove = !proposing && !topology.transition().isMoving() && !topology.transition().paused();
-            if (mayRemove && leavers.isAnyGivenUp(cluster.liveness()) && withoutThoseGone(topology) instanceof Topology next) {
+            if (mayRemove && leavers.isAnyGivenUp(cluster.liveness())
+                    && withoutThoseGone(topology) instanceof Topology next) {
                 propose(topology, next);
             }
             return;

@@ -143,7 +143,8 @@ final class RunningNode implements SimulatedNode {
     private String fingerprint = "";
 
     RunningNode(
-            NodeFactory.Setup setup, NodeWaits waits, Map<Integer, Integer> reachedVersions, Supplier<IndexHome> indexes)
+            NodeFactory.Setup setup, NodeWaits waits, Map<Integer, Integer> reachedVersions,
+            Supplier<IndexHome> indexes)
             throws IOException {
         this.setup = setup;
         this.machine = setup.machine();

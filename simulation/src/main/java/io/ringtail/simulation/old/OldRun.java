@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * One life of a cluster, as a series of episodes that the seed chooses. The client works before, during and after each
  * of them, and all keys are compared with the model after each flush, compaction and restart.
  *
- * <p>Nothing is read in a quiet span: a read of an expired key would replace it by a tombstone, and so spare the cluster
- * the case that is to be tested. Confined to one thread; {@link #run} is called once.
+ * <p>Nothing is read in a quiet span: a read of an expired key would replace it by a tombstone, and so spare the
+ * cluster the case that is to be tested. Confined to one thread; {@link #run} is called once.
  */
 final class OldRun {
     private static final int NODES_MAX = 7;

@@ -26,7 +26,9 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the stores of all members at one moment, as a witness of stamps and trust. Confined to the world's thread. */
+/**
+ * Compares the stores of all members at one moment, as a witness of stamps and trust. Confined to the world's thread.
+ */
 final class StampWitness {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<InSyncMeansEqual.Replica> replicas = new ArrayList<>();

@@ -89,7 +89,8 @@ class SiblingsTest {
     void aLargeHashWhoseFieldsHaveExpiredCanBecomeACounter() throws IOException {
         everywhere(clients -> {
             WireClient client = clients.getFirst();
-            client.call("EVAL", "for i = 1, 200 do redis.call('HSETEX', KEYS[1], 'PX', 50, 'FIELDS', 1, i, i) end", "1", "cart:fields");
+            client.call("EVAL", "for i = 1, 200 do redis.call('HSETEX', KEYS[1], 'PX', 50, 'FIELDS', 1, i, i) end",
+                    "1", "cart:fields");
             await().atMost(Patience.LIMIT).until(() -> client.call("EXISTS", "cart:fields").equals(new Reply.Int(0)));
 
             assertThat(client.call("INCRBY", "cart:fields", "8")).isEqualTo(new Reply.Int(8));

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Lets a cluster of processes grow old beside a real Redis that gets the same commands. No key may come back, and none
  * may be lost. Settings shorten the time in which deletions settle from half an hour to seconds.
  *
- * <p>{@code ./ringtail test --long} plays four episodes. {@code ./ringtail soak old MINUTES} plays all episodes in random
- * order, again and again, and each at least once. A failed run keeps its directory, with the logs and the last steps.
+ * <p>{@code ./ringtail test --long} plays four episodes. {@code ./ringtail soak old MINUTES} plays all episodes in
+ * random order, again and again, and each at least once. A failed run keeps its directory, with the logs and the last
+ * steps.
  */
 final class OldSoakTest {
     private static final int MINUTES = Integer.getInteger("ringtail.soak.minutes", 0);

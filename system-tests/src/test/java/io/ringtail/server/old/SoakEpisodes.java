@@ -13,8 +13,8 @@ import java.util.Random;
 /**
  * What happens to a cluster as it grows old. Each episode begins and ends with a calm cluster of the same size.
  *
- * <p>Nothing is read in a quiet span. A read of an expired key would replace it by a tombstone, and so spare the cluster
- * the case that is to be tested. Confined to the test's thread.
+ * <p>Nothing is read in a quiet span. A read of an expired key would replace it by a tombstone, and so spare the
+ * cluster the case that is to be tested. Confined to the test's thread.
  */
 final class SoakEpisodes {
     enum SoakEpisode {

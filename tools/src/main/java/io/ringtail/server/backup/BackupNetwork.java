@@ -5,7 +5,9 @@ import io.ringtail.server.remote.Endpoint;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** How a {@link BackupRun} reaches nodes and lets time pass: over sockets, or in a simulation. Confined to one thread. */
+/**
+ * How a {@link BackupRun} reaches nodes and lets time pass: over sockets, or in a simulation. Confined to one thread.
+ */
 public interface BackupNetwork {
     /** A client's connection to one node. */
     interface Line extends Closeable {

@@ -21,13 +21,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides what of a cluster's logs belongs to a moment. The records of a transaction have different times, and reach the
- * logs in many ways. But a majority has logged the transaction as one entry before any node stores a part of it. So all
- * logs are read twice: first for the entries, and then for the records.
+ * Decides what of a cluster's logs belongs to a moment. The records of a transaction have different times, and reach
+ * the logs in many ways. But a majority has logged the transaction as one entry before any node stores a part of it. So
+ * all logs are read twice: first for the entries, and then for the records.
  *
  * <ol>
- *   <li>A record counts if its {@linkplain LoggedEntry#hlc entry's time} is not after the moment. An entry is later than
- *       those that it builds on, so none of those is left out.
+ *   <li>A record counts if its {@linkplain LoggedEntry#hlc entry's time} is not after the moment. An entry is later
+ *       than those that it builds on, so none of those is left out.
  *   <li>No record counts behind the {@linkplain SourceCluster#withLogs mark} at the end of the backup, because the logs
  *       may lack its entry.
  *   <li>An entry up to the moment that the nodes may have stored in part is handed to {@link OpenEntries}.

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The data of a backup at a moment, with whole transactions only. The log of a single node is cut between two frames, as
- * a crash cuts it. The logs of a cluster are cut by a {@link ClusterCut}.
+ * The data of a backup at a moment, with whole transactions only. The log of a single node is cut between two frames,
+ * as a crash cuts it. The logs of a cluster are cut by a {@link ClusterCut}.
  *
  * <p>Confined to one thread. {@link #close} frees the scratch stores, and the caller deletes their files.
  */

@@ -119,8 +119,9 @@ final class SourceCluster implements Closeable {
      * Those of the copies whose logs can be brought up to a moment, with the segments for that.
      *
      * <p>The nodes cannot list their logs at one instant, so they are asked in rounds. The first round moves all clocks
-     * past the moment. By then a majority has stored each entry that an entry up to the moment builds on. The next round
-     * marks where the records of the backup end. The last round lists logs that have the whole entry of each such record.
+     * past the moment. By then a majority has stored each entry that an entry up to the moment builds on. The next
+     * round marks where the records of the backup end. The last round lists logs that have the whole entry of each such
+     * record.
      */
     List<NodeCopy> withLogs(List<NodeCopy> copies, long millis) throws IOException {
         List<NodeCopy> first = listLogs(copies, millis);
