@@ -25,12 +25,12 @@ class LeaderRulesTest {
     @CsvSource({
         "NO_LEADERS, 9002",
         "BLIND_WRITE_UNLED, 9003",
-        "END_NOT_WRITTEN, 11",
+        "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
-        "LEADER_READS_ALONE, 12",
-        "OLD_TERM_ACCEPTED, 12",
+        "LEADER_READS_ALONE, 17",
+        "OLD_TERM_ACCEPTED, 86",
         "STORED_BEFORE_COMMITTED, 19",
-        "UNKNOWN_WRITE_REPEATED, 24"
+        "UNKNOWN_WRITE_REPEATED, 12"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))

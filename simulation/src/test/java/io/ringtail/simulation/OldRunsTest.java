@@ -32,10 +32,10 @@ final class OldRunsTest {
     @ParameterizedTest
     @CsvSource({
         "LIFE_WITHOUT_FLOOR, KeysMatchModel, 2",
-        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 23",
+        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 33",
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 15",
         "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 9",
-        "OLD_COPY_BELIEVED, KeysMatchModel, 43"
+        "OLD_COPY_BELIEVED, KeysMatchModel, 62"
     })
     void aFlawThatOnlyAgeShowsIsFoundInTheData(Flaw flaw, String checker, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withFlaws(Set.of(flaw));
