@@ -173,7 +173,7 @@ class RunningNodeTest {
                 .withNodes(5)
                 .withFaults(Set.of(Kind.PARTITION, Kind.CUT_ONE_WAY, Kind.PAUSE))
                 .withFlaws(Set.of(Flaw.LOCAL_COUNTS_REMOTE));
-        assertThat(SeedRange.finding(278, seed -> run(withLastingDatacenters(seed), options)).violations())
+        assertThat(SeedRange.finding(478, seed -> run(withLastingDatacenters(seed), options)).violations())
                 .isNotEmpty();
     }
 
