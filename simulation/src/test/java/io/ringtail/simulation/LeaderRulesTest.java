@@ -160,8 +160,9 @@ class LeaderRulesTest {
             for (int other : List.of(B, C)) {
                 stage.cut(other, A, true);
                 stage.crash(other, 1);
+                // The node learns the time from the other follower, and need not wait for A's clock.
+                stage.pass(150);
             }
-            stage.pass(5);
             assertThat(stage.insist(B, "DEL " + keys.get(0))).isEqualTo("1");
             return stage.ask(A, "SETNX " + keys.get(0) + " 2");
         });

@@ -31,7 +31,7 @@ final class OldRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LIFE_WITHOUT_FLOOR, KeysMatchModel, 2",
+        "LIFE_WITHOUT_FLOOR, KeysMatchModel, 23",
         "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 33",
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 15",
         "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 9",

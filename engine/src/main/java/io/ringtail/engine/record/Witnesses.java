@@ -29,6 +29,11 @@ public final class Witnesses {
         return begun;
     }
 
+    /** Goes on with this run on this thread, after a world beside it has begun another. */
+    public void resume() {
+        OF_RUN.set(this);
+    }
+
     /** Lets the run go on after a difference, because a checker of data is to find a planted flaw. */
     public void mute() {
         areMuted = true;

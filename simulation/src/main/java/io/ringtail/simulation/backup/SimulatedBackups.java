@@ -53,6 +53,10 @@ public final class SimulatedBackups {
         if (!backup.has(Instant.ofEpochMilli(millis))) {
             throw new IllegalArgumentException(Instant.ofEpochMilli(millis) + " is not in the backup of " + backup);
         }
-        return new RestoredNode(backup, millis, place.diskWith(backup), flaws);
+        try {
+            return new RestoredNode(backup, millis, place.diskWith(backup), flaws);
+        } finally {
+            world.witnesses().resume();
+        }
     }
 }

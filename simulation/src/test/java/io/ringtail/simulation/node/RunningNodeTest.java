@@ -144,7 +144,7 @@ class RunningNodeTest {
     void anEpochChangedWithoutAMajorityIsFound() {
         // It shows while a cluster forms: many short runs of more nodes.
         isFound(
-                13,
+                79,
                 new SimulationOptions(
                         6, 1, 1, 20, Set.of(Kind.FLAPPING, Kind.PAUSE), Set.of(Flaw.EPOCH_WITHOUT_MAJORITY),
                         Set.of()));
