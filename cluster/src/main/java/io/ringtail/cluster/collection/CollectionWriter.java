@@ -214,7 +214,7 @@ public final class CollectionWriter {
                 Record ignored = element.merge(moved).detach();
                 seenOfElement.merge(seenOfMoved.of(moved));
             } else if (hasOutside && changes.type() == CollectionType.HASH && !changes.isThere(i)) {
-                // The remains of a set's member are tombstones, which change nothing. Those of a field may have counts.
+                // The remains of a set's member are tombstones, which merge harmlessly. A field's may have counts.
                 CausalWrites.maybeBury(overlay, elementKey, seenOfElement, element);
             }
             changeElement(hlc, changes, i);
