@@ -46,6 +46,10 @@ expect_manual() {
   for file in README.md docs/installation.md packaging/{haproxy.cfg,compose.yaml,chart/{Chart.yaml,alerts.yml}}; do
     [[ -s $1/$file ]] || fail "$1 lacks $file"
   done
+  local link
+  while IFS=: read -r file link; do
+    [[ -e ${file%/*}/$link ]] || fail "$file has a dead link to $link"
+  done < <(grep -roP --include='*.md' '\]\(\K[\w./-]+(?=[#)])' "$1")
 }
 
 # Waits until a server on port $1 answers, at most a minute, and prints how many milliseconds went by since $2.

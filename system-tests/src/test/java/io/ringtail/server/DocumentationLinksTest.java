@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every link in the documentation that leads to a file of the project leads to one that exists, and its anchor to a
@@ -27,15 +28,40 @@ class DocumentationLinksTest {
 
     @Test
     void everyLinkLeadsToAFileAndAHeadingThatExist() throws IOException {
+        checkLinks(PROJECT);
+    }
+
+    @Test
+    void soDoesEveryLinkInTheManualOfThePackages(@TempDir Path directory) throws Exception {
+        String script = """
+                home=$0 packaging=$0/packaging packages=$PWD program=$PWD/program name=unpacked file_time=0
+                say_made() { :; }
+                . "$packaging/archive.sh"
+                copy_manual of-deb
+                install -D "$home/LICENSE" program/LICENSE
+                make_archive
+                tar -xf "$archive"
+                """;
+        Process bash = new ProcessBuilder("bash", "-euc", script, PROJECT.toString())
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        assertThat(bash.getInputStream()).hasContent("");
+        assertThat(bash.waitFor()).isZero();
+        checkLinks(directory.resolve("of-deb"));
+        checkLinks(directory.resolve("unpacked"));
+    }
+
+    private static void checkLinks(Path root) throws IOException {
         List<String> dead = new ArrayList<>();
         int links = 0;
-        for (Path page : pages()) {
+        for (Path page : pages(root)) {
             for (String line : text(page)) {
                 Matcher link = LINK.matcher(CODE.matcher(line).replaceAll("code"));
                 while (link.find()) {
                     links++;
-                    if (isDead(page, link.group(1))) {
-                        dead.add(PROJECT.relativize(page) + " -> " + link.group(1));
+                    if (isDead(root, page, link.group(1))) {
+                        dead.add(root.relativize(page) + " -> " + link.group(1));
                     }
                 }
             }
@@ -50,9 +76,9 @@ class DocumentationLinksTest {
                 .containsExactlyInAnyOrder("one-set-two", "a-link--more", "one-set-two-1");
     }
 
-    private static List<Path> pages() throws IOException {
-        try (Stream<Path> top = Files.list(PROJECT);
-                Stream<Path> docs = Files.walk(PROJECT.resolve("docs"))) {
+    private static List<Path> pages(Path root) throws IOException {
+        try (Stream<Path> top = Files.list(root);
+                Stream<Path> docs = Files.walk(root.resolve("docs"))) {
             return Stream.concat(top, docs)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
@@ -74,14 +100,14 @@ class DocumentationLinksTest {
         return text;
     }
 
-    private static boolean isDead(Path page, String target) throws IOException {
+    private static boolean isDead(Path root, Path page, String target) throws IOException {
         if (target.startsWith("https://") || target.startsWith("http://")) {
             return false;
         }
         int hash = target.indexOf('#');
         String file = hash < 0 ? target : target.substring(0, hash);
         Path to = file.isEmpty() ? page : page.resolveSibling(file).normalize();
-        return !to.startsWith(PROJECT)
+        return !to.startsWith(root)
                 || !Files.exists(to)
                 || (hash >= 0 && !anchors(text(to)).contains(target.substring(hash + 1)));
     }
