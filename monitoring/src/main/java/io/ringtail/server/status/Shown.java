@@ -8,25 +8,50 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Numbers and bytes as people read them. Pure. */
 public final class Shown {
+    /** Letters, marks and symbols that show nothing. */
+    private static final String BLANK = "\\u034f\\u115f\\u1160\\u17b4\\u17b5\\u2800\\u3164\\uffa0";
+
+    private static final String SELECTORS = "\\u180b-\\u180f\\ufe00-\\ufe0f\\x{e0100}-\\x{e01ef}";
+    private static final String GLYPH = "[^\\p{C}\\p{Z}\\x00-\\x7f" + BLANK + SELECTORS + "]";
+
+    /** Selectors, joiners and tags are invisible. They pass only where they shape a flag, a keycap or a glyph. */
+    private static final String VISIBLE = "\\x{1f3f4}[\\x{e0061}-\\x{e007a}]{4,6}\\x{e007f}|[0-9#*]\\ufe0f\\u20e3"
+            + "|[ -~]|" + GLYPH + "[" + SELECTORS + "]?(?:[\\u200c\\u200d](?=" + GLYPH + "))?";
+
+    // In these, the group is a character that has to be escaped.
+    private static final Pattern IN_BYTES = Pattern.compile("(?s)[ -~]|(.)");
+    private static final Pattern IN_NAME = Pattern.compile("(?s)" + VISIBLE + "|(.)");
+    private static final Pattern IN_VALUE = Pattern.compile("(?s)" + VISIBLE + "|\r?\n|[\t\\p{Zs}]|(.)");
+
     private Shown() {}
 
     /** Text without characters that steer a terminal or hide themselves: those become {@code \xNN}, byte by byte. */
     public static String name(byte[] given, boolean isCut) {
+        return escaped(given, isCut, IN_NAME);
+    }
+
+    /** As {@link #beginning}, but text keeps its lines, tabs and all kinds of spaces. */
+    public static String value(byte[] bytes, int bytesMax) {
+        return escaped(Arrays.copyOf(bytes, Math.min(bytes.length, bytesMax)), bytes.length > bytesMax, IN_VALUE);
+    }
+
+    private static String escaped(byte[] given, boolean isCut, Pattern ofText) {
         byte[] bytes = isCut ? withoutCutCharacter(given) : given;
         String decoded = new String(bytes, StandardCharsets.UTF_8);
         boolean isUtf8 = Arrays.equals(decoded.getBytes(StandardCharsets.UTF_8), bytes);
         Charset charset = isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
         StringBuilder text = new StringBuilder();
-        new String(bytes, charset).codePoints().forEach(c -> {
-            if ((c >= ' ' && c < 127) || (isUtf8 && Character.isLetterOrDigit(c))) {
-                text.append(c == '\\' ? "\\" : "").appendCodePoint(c);
-            } else {
-                text.append(HexFormat.of().withPrefix("\\x").formatHex(Character.toString(c).getBytes(charset)));
-            }
-        });
+        Matcher next = (isUtf8 ? ofText : IN_BYTES).matcher(new String(bytes, charset));
+        while (next.find()) {
+            text.append(next.group(1) == null
+                    ? next.group().replace("\\", "\\\\")
+                    : HexFormat.of().withPrefix("\\x").formatHex(next.group().getBytes(charset)));
+        }
         return bytes.length == 0 ? "\"\"" : text + (isCut ? "..." : "");
     }
 

@@ -59,7 +59,7 @@ enum Elements {
         return rows.stream()
                 .limit(ROWS_MAX)
                 .map(row -> row.stream()
-                        .map(cell -> Shown.beginning(cell, CELL_BYTES_MAX))
+                        .map(cell -> Shown.value(cell, CELL_BYTES_MAX))
                         .toList())
                 .toList();
     }

@@ -75,7 +75,7 @@ record KeyPreview(
 
     private static KeyPreview text(KeyFacts key, @Nullable Long length, Reply value) {
         return value instanceof Reply.Bulk bulk
-                ? new KeyPreview(key, length, Shown.beginning(bulk.bytes(), TEXT_BYTES_MAX), List.of(), List.of(), null)
+                ? new KeyPreview(key, length, Shown.value(bulk.bytes(), TEXT_BYTES_MAX), List.of(), List.of(), null)
                 : without(key, null, "The key has just been deleted.");
     }
 

@@ -17,6 +17,22 @@ class ShownNamesTest {
     }
 
     @Test
+    void ordinaryTextIsShownAsItIs() {
+        String text = "5 € „so“ ‘it’ — हिन्दी น้ำ 👍🏽 👩\u200d💻 ❤\ufe0f 1\ufe0f\u20e3 e\u0301";
+        assertThat(Shown.name(text.getBytes(UTF_8), false)).isEqualTo(text);
+        String lines = text + "\r\n\t5\u00a0€\n";
+        assertThat(Shown.value(lines.getBytes(UTF_8), 1000)).isEqualTo(lines);
+    }
+
+    @Test
+    void whatHidesOrSteersIsEscaped() {
+        for (int each : new int[] {'\n', 0x1b, 0x7f, 0x9b, 0xa0, 0x200b, 0x200d, 0x2028, 0x202e, 0x3164, 0xfe0f}) {
+            assertThat(Shown.name(("a" + (char) each + "z").getBytes(UTF_8), false))
+                    .matches("a(\\\\x..)+z");
+        }
+    }
+
+    @Test
     void bytesThatAreNoTextAreAllShown() {
         assertThat(Shown.name(new byte[] {'a', (byte) 0xd0}, false)).isEqualTo("a\\xd0");
         assertThat(Shown.name(new byte[] {(byte) 0xff, (byte) 0xd0}, true)).isEqualTo("\\xff\\xd0...");
