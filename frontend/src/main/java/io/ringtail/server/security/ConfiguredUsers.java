@@ -43,9 +43,21 @@ record ConfiguredUsers(Configuration configuration, CommandTable table) {
         if (hasFile()) {
             readFile(users, configuration.path(Settings.ACLFILE));
         }
+        if (leavesServerOpen(users)) {
+            LOG.warn("{} no user 'default' (in lower case), and there is no requirepass: by these settings anybody"
+                    + " may do everything without a password. Add 'user default off', or give it a password",
+                    hasFile() ? "aclfile " + configuration.path(Settings.ACLFILE) + " has" : "the 'user' lines have");
+        }
         users.put(Principal.DEFAULT_NAME,
                 withPassword(users.getOrDefault(Principal.DEFAULT_NAME, UserRules.EVERYTHING)));
         return users;
+    }
+
+    /** Whether the operator has set up users, but has said nothing of the one that needs no login. */
+    private boolean leavesServerOpen(Map<String, String> users) {
+        return (hasFile() || !users.isEmpty())
+                && !users.containsKey(Principal.DEFAULT_NAME)
+                && configuration.text(Settings.REQUIREPASS).isEmpty();
     }
 
     /** Unlike in Redis, {@code nopass} does not take {@code requirepass} away. */
@@ -72,6 +84,9 @@ record ConfiguredUsers(Configuration configuration, CommandTable table) {
             throw new IOException("aclfile " + path + " has more than " + Users.BYTES_MAX + " bytes");
         }
         List<String> lines = Topic.text(bytes).lines().toList();
+        if (lines.stream().allMatch(String::isBlank)) {
+            LOG.warn("aclfile {} is empty", path);
+        }
         for (int i = 0; i < lines.size(); i++) {
             List<String> words = UserRules.words(lines.get(i));
             String place = path + ", line " + (i + 1);
@@ -85,6 +100,7 @@ record ConfiguredUsers(Configuration configuration, CommandTable table) {
 
     private void add(Map<String, String> users, List<String> words, String place) throws IOException {
         try {
+            words.forEach(HiddenRules::check);
             UserRules.checkName(words.getFirst());
             UserRules rules = UserRules.of(table, configuration).withLine(words.subList(1, words.size()));
             User user = rules.user();
@@ -104,7 +120,7 @@ record ConfiguredUsers(Configuration configuration, CommandTable table) {
         String lines = accounts.stream()
                 .map(account -> "user " + account.name() + " " + account.user().text() + "\n")
                 .collect(Collectors.joining());
-        ConfigurationFile.replace(configuration.path(Settings.ACLFILE), Topic.bytes(lines));
+        ConfigurationFile.replacePrivately(configuration.path(Settings.ACLFILE), Topic.bytes(lines));
     }
 
     /** Makes them the {@code user} lines of the configuration, except for what {@code requirepass} says. */

@@ -6,10 +6,12 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.session.Topic;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +25,7 @@ final class UserRules {
 
     static final int NAME_BYTES_MAX = 1024;
     static final String EVERYTHING = "on nopass ~* &* +@all";
+    private static final Pattern NOT_ASCII = Pattern.compile("[^ -~]");
 
     private final CommandTable table;
     private final boolean hasAllChannels;
@@ -74,6 +77,11 @@ final class UserRules {
 
     UserRules with(List<String> rules) {
         checkSize(rules.stream().mapToLong(rule -> rule.length() + 1L).sum());
+        // A password that a program sends may be random bytes.
+        rules.stream()
+                .filter(rule -> !rule.startsWith(">") && !rule.startsWith("<"))
+                .flatMap(rule -> words(rule).stream())
+                .forEach(HiddenRules::check);
         return applyAll(rules, RuleSource.COMMAND);
     }
 
@@ -121,7 +129,8 @@ final class UserRules {
     }
 
     private static String shown(String rule) {
-        return rule.substring(0, Math.min(rule.length(), 128)).replaceAll("[^ -~]", "?")
+        return NOT_ASCII.matcher(rule.substring(0, Math.min(rule.length(), 128)))
+                .replaceAll(found -> "\\\\x" + HexFormat.of().toHexDigits((byte) found.group().charAt(0)))
                 .replaceFirst("([<>]).*", "$1(redacted)");
     }
 

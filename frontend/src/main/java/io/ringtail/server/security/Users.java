@@ -102,6 +102,7 @@ public final class Users {
     /** {@code ACL SETUSER}. */
     public synchronized void set(String name, List<String> rules) throws IOException {
         UserRules.checkName(name);
+        HiddenRules.check(name);
         User user = UserRules.of(table, configuration).from(credentials.get(name).text()).with(rules).user();
         change(Map.of(name, user.text()), null);
     }

@@ -3,9 +3,11 @@ package io.ringtail.server.config;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public final class SettingsReader {
     private final List<List<String>> users = new ArrayList<>();
     private final SocketLines socketLines = new SocketLines();
     private final Synonyms synonyms = new Synonyms();
+    private final Map<Setting, Path> sources = new HashMap<>();
+    /** Null while lines are read that were not given as a file. */
+    private @Nullable Path reading;
     private boolean hasMemoryLimit;
     private int files;
 
@@ -64,6 +69,11 @@ public final class SettingsReader {
         return hasMemoryLimit || configuration.differs(Settings.MAXMEMORY);
     }
 
+    /** The file that has given a setting its value; null if no file has, or the text that was given directly. */
+    @Nullable Path sourceOf(Setting setting) {
+        return sources.get(setting);
+    }
+
     /** Reads a file, and those it includes. */
     public void file(Path path) {
         file(path, 0);
@@ -73,10 +83,14 @@ public final class SettingsReader {
         if (++files > FILES_MAX) {
             throw new ConfigurationException("more than " + FILES_MAX + " files are included");
         }
+        Path including = reading;
+        reading = path;
         try {
             text(path.toString(), pipes.read(path, ConfigurationText.SIZE_MAX), depth);
         } catch (IOException e) {
             throw new ConfigurationException("cannot read configuration file " + path + ": " + FileFailure.reason(e));
+        } finally {
+            reading = including;
         }
     }
 
@@ -173,6 +187,7 @@ public final class SettingsReader {
         }
         checkCount(directive, setting);
         if (setting.isSettable()) {
+            sources.compute(setting, (_, _) -> reading);
             hasMemoryLimit |= setting == Settings.MEMORY_LIMIT;
             if (name.equals(Settings.DIR.name())) {
                 configuration.dataDirectoryIsDir();

@@ -35,6 +35,26 @@ class ConfigurationTest {
     }
 
     @Test
+    void aRewrittenSecretStaysInItsFileAndANewOneMakesTheFilePrivate() throws IOException {
+        Path secrets = Files.writeString(directory.resolve("secrets.conf"), "# ours\nREQUIREPASS first\n");
+        Configuration configuration = load("include " + secrets);
+        Path main = configuration.file().path();
+        Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-r-----"));
+        Files.setPosixFilePermissions(main, PosixFilePermissions.fromString("rw-r--r--"));
+
+        configuration.change(Map.of("requirepass", "second", "maxclients", "7"));
+        configuration.file().rewrite(configuration);
+        assertThat(main).hasContent("include " + secrets + "\nmaxclients 7");
+        assertThat(secrets).hasContent("# ours\nREQUIREPASS second");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secrets))).isEqualTo("rw-r-----");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(main))).isEqualTo("rw-r--r--");
+
+        configuration.change(Map.of("cluster-secret", "third"));
+        configuration.file().rewrite(configuration);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(main))).isEqualTo("rw-------");
+    }
+
+    @Test
     void fileHasCommentsQuotesUnitsAndTheLastOfARepeatedNameCounts() throws IOException {
         Configuration configuration = load(
                 "# a comment",
