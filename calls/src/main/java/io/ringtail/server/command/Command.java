@@ -27,6 +27,7 @@ public final class Command {
     private @Nullable KeyFinder keyFinder;
     private @Nullable NamedElements elements;
     private @Nullable Taking taking;
+    private Concern.@Nullable Finder concern;
     private @Nullable CollectionType moduleType;
     private String moduleCategory = "";
     private String group;
@@ -89,6 +90,17 @@ public final class Command {
     public Command elements(CollectionType type, int first, int step) {
         elements = new NamedElements(type, first, step);
         return this;
+    }
+
+    /** Gives a command that cannot be part of a commit its place in a transaction. */
+    public Command concern(Concern.Finder finder) {
+        concern = finder;
+        return this;
+    }
+
+    /** Null for a command on data, and for one about the node or the connection. */
+    public Concern.@Nullable Finder concern() {
+        return concern;
     }
 
     /** Says that it takes elements from those of its keys that have some. */

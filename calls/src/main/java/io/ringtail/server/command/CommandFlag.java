@@ -51,9 +51,18 @@ public enum CommandFlag {
     WORKER,
     /**
      * Is answered by other threads or nodes, through {@code CurrentJob.await}. It follows all earlier jobs of its
-     * client, and in a transaction the commit.
+     * client, and is no part of a transaction's commit.
      */
     AWAITS,
+    /**
+     * Changes indexes, feeds or functions. It is no {@link #WRITE}, which goes through a commit, but a pause of
+     * writes holds it up. With {@link #DENYOOM} a full disk refuses it.
+     */
+    DEFINES,
+    /** Uses the selected database, although it has no keys and is neither {@link #READONLY} nor a {@link #WRITE}. */
+    USES_DATABASE,
+    /** Reads or changes the values of all databases. */
+    ALL_DATABASES,
     /** May read or write so many elements that it runs in the background, for longer than any timeout. */
     MAY_TAKE_LONG,
     /** Tells of the client's connection, or changes it. Another node that runs a transaction for it has none. */

@@ -1,12 +1,34 @@
 package io.ringtail.server.command;
 
+import io.ringtail.engine.record.Key;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /** What the settings and the memory of the server allow a command. Confined to the thread of its {@link Call}. */
 public final class CommandLimits {
     private int databaseCount = 16;
     private int maxValueSize = 512 * 1024 * 1024;
     private int keptValueSize = Integer.MAX_VALUE;
 
+    private Function<Key, @Nullable String> quotaRefusal = _ -> null;
+
     CommandLimits() {}
+
+    /** @param refusal gives the error if a key's keyspace is over its quota */
+    public void quotas(Function<Key, @Nullable String> refusal) {
+        quotaRefusal = refusal;
+    }
+
+    /**
+     * For a command that finds out only while it runs that it adds data to a key.
+     *
+     * @throws CommandFailure if the keyspace is over its quota
+     */
+    public void checkQuota(Key key) {
+        if (quotaRefusal.apply(key) instanceof String refusal) {
+            throw new CommandFailure(refusal);
+        }
+    }
 
     /** Sets what configuration decides: how many databases there are, and the longest value that a command may make. */
     public void configure(int databaseCount, int maxValueSize) {

@@ -78,6 +78,10 @@ final class AppendCommand {
             call.reply().integer(REFUSED);
             return;
         }
+        if (call.count() > NEXT + 1) {
+            // A feed has no connection at which quotas are checked.
+            call.limits().checkQuota(call.key(1, new Key()));
+        }
         addEntries(call, stream);
         if (call.count() > NEXT + 1 || !exists) {
             stream.commit();

@@ -6,6 +6,7 @@ import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.engine.record.HashSlot;
+import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.changes.CatalogProposal;
@@ -15,17 +16,21 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Concern;
 import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.security.Security;
+import io.ringtail.server.session.Caller;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +39,8 @@ public final class FeedCommands {
 
     private static final byte[] OK = IndexEntry.bytes("+OK\r\n");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:-]{1,128}");
+    private static final String NO_PERMISSION = "NOPERM a feed needs the rights to read all keys of its prefix, and to"
+            + " write the keys that begin with the name of its stream";
     private static final int KEY_BYTES_MAX = 1024;
     private static final long LENGTH_MAX_DEFAULT = 1_000_000;
     private static final int BEGIN_PATIENCE_MILLIS = 10_000;
@@ -51,17 +58,46 @@ public final class FeedCommands {
     public static void register(CommandTable table, Supplier<Feeds> feeds) {
         FeedCommands commands = new FeedCommands(table, feeds);
         Subcommands feed = Subcommands.of(table, "rt.feed", "ringtail", "0.4.0", "Commands on feeds of changes.")
-                .each("O(1)", CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.AWAITS);
+                .each("O(1)", CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.AWAITS, CommandFlag.USES_DATABASE);
         feed.add(
-                "create",
-                -7,
-                call -> answer(call, commands::create),
-                "Has the changes under a prefix appended to a stream.",
-                "name PREFIX prefix STREAM key [MAXLEN count] [FROM NOW]");
-        feed.add("drop", 3, call -> answer(call, commands::drop), "Ends a feed, and leaves its stream.", "name");
-        feed.add("list", 2, call -> answer(call, commands::list), "Describes the feeds.", "");
+                        "create",
+                        -7,
+                        call -> answer(call, commands::create),
+                        "Has the changes under a prefix appended to a stream.",
+                        "name PREFIX prefix STREAM key [MAXLEN count] [FROM NOW]")
+                .flags(CommandFlag.DEFINES, CommandFlag.DENYOOM)
+                .concern(FeedCommands::concernOfCreate);
+        feed.add("drop", 3, call -> answer(call, commands::drop), "Ends a feed, and leaves its stream.", "name")
+                .flags(CommandFlag.DEFINES)
+                .concern(commands::concernOfDrop);
+        feed.add("list", 2, call -> answer(call, commands::list), "Describes the feeds.", "")
+                .concern(Concern.always(Concern.Subject.LISTING));
         AppendCommand.register(table);
         StateCommand.register(table);
+    }
+
+    /** A feed that begins with all keys gets a write whether that comes before it or after it. */
+    private static Concern concernOfCreate(Request request, int database) {
+        boolean beginsNow = IntStream.range(3, request.count()).anyMatch(i -> request.is(i, "FROM"));
+        List<String> prefixes = IntStream.iterate(3, i -> i + 1 < request.count(), i -> i + 2)
+                .filter(i -> request.is(i, "STREAM") || (beginsNow && request.is(i, "PREFIX")))
+                .mapToObj(i -> IndexEntry.text(request.bytes(i + 1)))
+                .toList();
+        return new Concern(Concern.Subject.WRITTEN_KEYS, database, prefixes);
+    }
+
+    private Concern concernOfDrop(Request request, int database) {
+        FeedEntry feed = named(feeds.get().parts.node().catalog().current(), IndexEntry.text(request.bytes(2)));
+        return feed == null
+                ? new Concern(Concern.Subject.WRITTEN_KEYS, database, Concern.ALL_KEYS)
+                : new Concern(Concern.Subject.WRITTEN_KEYS, feed.database(), List.of(feed.prefix(), feed.stream()));
+    }
+
+    private static @Nullable FeedEntry named(ReaderCatalog catalog, String name) {
+        return catalog.feeds().stream()
+                .filter(feed -> feed.name().equals(name))
+                .findAny()
+                .orElse(null);
     }
 
     private static void answer(Call call, Function<Call, CompletableFuture<byte[]>> starter) {
@@ -73,7 +109,10 @@ public final class FeedCommands {
         Feeds.Parts parts = feeds.get().parts;
         FeedEntry asked = parse(call);
         check(asked, parts.node());
-        checkPermission(call, asked);
+        if (!ownedBy(call).test(asked)) {
+            throw new CommandException(NO_PERMISSION);
+        }
+        call.limits().checkQuota(new Key().set(asked.database(), IndexEntry.bytes(asked.stream())));
         Request type = Request.of(IndexEntry.bytes("xlen"), IndexEntry.bytes(asked.stream()));
         Creation creation = new Creation(asked);
         return parts.own()
@@ -137,15 +176,25 @@ public final class FeedCommands {
         }
     }
 
-    /** The feed reads and writes without a user, so it must not reach further than its creator. */
-    private void checkPermission(Call call, FeedEntry feed) {
-        Command command = table.require(call.request());
-        if (!Security.mayUse(call.caller(), command, call.request(), List.of(IndexEntry.bytes(feed.prefix())), false)
-                || !Security.mayUse(
-                        call.caller(), command, call.request(), List.of(IndexEntry.bytes(feed.stream())), true)) {
-            throw new CommandException("NOPERM a feed needs the rights to read all keys of its prefix, and to write the"
-                    + " keys that begin with the name of its stream");
-        }
+    /**
+     * The feeds that a user may create and drop. A feed reads and writes without a user, so it must not reach further
+     * than its creator.
+     */
+    private Predicate<FeedEntry> ownedBy(Call call) {
+        return allowing(call, FeedEntry::prefix, false).and(allowing(call, FeedEntry::stream, true));
+    }
+
+    /** Any thread may use the result, also after the call. */
+    private Predicate<FeedEntry> allowing(Call call, Function<FeedEntry, String> prefix, boolean writes) {
+        Caller caller = call.caller();
+        Request request = call.request().copy();
+        Command command = table.require(request);
+        return feed -> Security.mayUse(
+                caller.inDatabase(feed.database()),
+                command,
+                request,
+                List.of(IndexEntry.bytes(prefix.apply(feed))),
+                writes);
     }
 
     /** Adds one feed to a catalog. Confined to the control loop while it is proposed. */
@@ -195,12 +244,14 @@ public final class FeedCommands {
         Feeds.Parts parts = feeds.get().parts;
         String name = IndexEntry.text(call.bytes(2));
         String unknown = "there is no feed '" + call.quoted(2) + "'";
+        Predicate<FeedEntry> isOwn = ownedBy(call);
+        if (named(parts.node().catalog().current(), name) instanceof FeedEntry known && !isOwn.test(known)) {
+            throw new CommandException(NO_PERMISSION);
+        }
         AtomicReference<@Nullable FeedEntry> dropped = new AtomicReference<>();
         return CatalogProposal.of(parts.node().catalog(), now -> {
-                    FeedEntry named = now.feeds().stream()
-                            .filter(feed -> feed.name().equals(name))
-                            .findAny()
-                            .orElse(null);
+                    // Another user may have made a feed of this name meanwhile.
+                    FeedEntry named = named(now, name) instanceof FeedEntry found && isOwn.test(found) ? found : null;
                     if (named == null && dropped.get() == null) {
                         throw new IllegalArgumentException(unknown);
                     } else if (named == null) {
@@ -225,6 +276,10 @@ public final class FeedCommands {
     }
 
     private CompletableFuture<byte[]> list(Call call) {
-        return feeds.get().listing.reply(call.reply().protocolVersion());
+        return feeds.get()
+                .listing
+                .reply(
+                        call.reply().protocolVersion(),
+                        allowing(call, FeedEntry::prefix, false).or(allowing(call, FeedEntry::stream, false)));
     }
 }

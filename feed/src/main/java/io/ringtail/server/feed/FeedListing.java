@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Answers {@code RT.FEED LIST}. Only the member that runs a feed knows its state. Safe for concurrent use. */
@@ -49,7 +50,7 @@ final class FeedListing {
         return out.toByteArray();
     }
 
-    CompletableFuture<byte[]> reply(int protocolVersion) {
+    CompletableFuture<byte[]> reply(int protocolVersion, Predicate<FeedEntry> isShown) {
         return survey.ask(Survey.Subject.FEEDS, new byte[0]).thenApply(answers -> {
             Map<String, Report> reports = new HashMap<>();
             for (Member member : node.ring().topology().members().reversed()) {
@@ -60,7 +61,8 @@ final class FeedListing {
             }
             ReplyWriter out = new ReplyWriter();
             out.protocolVersion(protocolVersion);
-            List<FeedEntry> feeds = node.catalog().current().feeds();
+            List<FeedEntry> feeds =
+                    node.catalog().current().feeds().stream().filter(isShown).toList();
             out.arrayHeader(feeds.size());
             Report none = new Report("", new FeedFigures("", "starting", -1, ""));
             feeds.forEach(feed -> write(out, feed, reports.getOrDefault(feed.name(), none)));

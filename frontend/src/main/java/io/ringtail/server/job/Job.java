@@ -121,11 +121,11 @@ public final class Job implements CurrentJob {
         return again;
     }
 
-    /** A command of this transaction that runs by itself, behind the commit. */
+    /** A command of this transaction that runs by itself, outside of the commit. */
     public Job step(Command stepCommand, Request stepRequest, int database) {
         Job step = of(
                 origin,
-                session == null ? caller.inDatabase(database) : session.caller(),
+                (session == null ? caller : session.caller()).inDatabase(database),
                 stepCommand,
                 stepRequest,
                 null);

@@ -73,14 +73,14 @@ public final class QueuedTransaction {
         return command.has(CommandFlag.WORKER) && command.has(CommandFlag.READONLY);
     }
 
-    /** Whether a command uses no data, and so runs behind the commit. */
+    /** Whether a command is no part of the commit. It runs behind the commit, unless its concern puts it first. */
     public static boolean isDeferred(Command command) {
         if (command.has(CommandFlag.READONLY) || command.has(CommandFlag.WRITE) || command.has(CommandFlag.PUBLISHES)) {
             return false;
         }
         // These have no effect, or later commands depend on it.
         return switch (command.fullName()) {
-            case "select", "hello", "ping", "echo", "script|load" -> false;
+            case "select", "hello", "ping", "echo", "script|load", "script|exists", "script|show" -> false;
             default -> true;
         };
     }

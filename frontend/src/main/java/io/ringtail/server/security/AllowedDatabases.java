@@ -5,7 +5,6 @@ import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.NamedDatabases;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -14,14 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** The databases of a {@link Selector} that does not have all. Immutable. */
 final class AllowedDatabases {
     static final AllowedDatabases NONE = new AllowedDatabases(new TreeSet<>());
-
-    /** They tell of the selected database, and have neither keys nor a flag that says so. */
-    private static final Set<String> LOOKING = Set.of(
-            "cluster|countkeysinslot",
-            "cluster|getkeysinslot",
-            "cluster|slot-stats",
-            "debug|object",
-            "debug|digest-value");
 
     private final SortedSet<Integer> numbers;
 
@@ -50,7 +41,7 @@ final class AllowedDatabases {
     /** Null if the request stays within these databases. */
     @Nullable
     Denial check(Command command, Request request, int selected) {
-        if (command.name().equals("flushall") || (usesSelected(command) && !numbers.contains(selected))) {
+        if (command.has(CommandFlag.ALL_DATABASES) || (usesSelected(command) && !numbers.contains(selected))) {
             return new Denial(Denial.Reason.DATABASE, 0, command.fullName());
         }
         for (int index : NamedDatabases.arguments(command.name(), request)) {
@@ -62,16 +53,14 @@ final class AllowedDatabases {
     }
 
     private static boolean usesSelected(Command command) {
-        if (command.has(CommandFlag.PUBSUB)
-                || command.name().equals("swapdb")
-                || command.name().equals("function")) {
+        if (command.has(CommandFlag.PUBSUB) || command.name().equals("swapdb")) {
             return false;
         }
         return command.has(CommandFlag.READONLY)
                 || command.has(CommandFlag.WRITE)
                 || command.has(CommandFlag.SCRIPT)
                 || KeyPositions.hasKeys(command)
-                || LOOKING.contains(command.fullName());
+                || command.has(CommandFlag.USES_DATABASE);
     }
 
     String text() {

@@ -12,6 +12,7 @@ import static io.ringtail.server.command.CommandFlag.STALE;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
@@ -49,7 +50,7 @@ public final class PsyncCommands {
         PsyncCommands commands = new PsyncCommands(services, runs);
         CommandTable table = services.table();
         table.add("psync", -3, commands::psync)
-                .flags(ADMIN, NOSCRIPT, NO_MULTI, CONNECTION)
+                .flags(ADMIN, NOSCRIPT, NO_MULTI, CONNECTION, CommandFlag.ALL_DATABASES)
                 .docs(
                         "server",
                         "2.8.0",
@@ -57,7 +58,7 @@ public final class PsyncCommands {
                         "Follows the whole cluster, as a replica does.",
                         "replicationid offset");
         table.add("sync", 1, call -> commands.begin(call, false))
-                .flags(ADMIN, NOSCRIPT, NO_MULTI, CONNECTION)
+                .flags(ADMIN, NOSCRIPT, NO_MULTI, CONNECTION, CommandFlag.ALL_DATABASES)
                 .docs(
                         "server",
                         "1.0.0",

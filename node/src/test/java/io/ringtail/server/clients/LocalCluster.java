@@ -12,6 +12,7 @@ import io.ringtail.server.Server;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.DataCommands;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.data.ClusterDataSource;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -44,6 +46,7 @@ public final class LocalCluster implements AutoCloseable {
     private final List<Server> servers = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
     private Consumer<CommandTable> commands = DataCommands::register;
+    private UnaryOperator<DataSource> wrapper = UnaryOperator.identity();
 
     LocalCluster(Path directory) {
         this.directory = directory;
@@ -71,6 +74,15 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Starts one node whose commands reach their data through a wrapper. */
+    public static LocalCluster startAlone(Path directory, UnaryOperator<DataSource> wrapper) throws IOException {
+        LocalCluster cluster = new LocalCluster(directory);
+        cluster.wrapper = wrapper;
+        cluster.add();
+        cluster.awaitShared();
+        return cluster;
+    }
+
     /** Starts one more, which joins by the first. */
     public void add(String... settings) throws IOException {
         Configuration configuration = new Configuration();
@@ -93,7 +105,7 @@ public final class LocalCluster implements AutoCloseable {
             configuration.start(settings[i], settings[i + 1]);
         }
         ClusterDataSource source = ClusterDataSource.open(configuration);
-        Server server = new Server(configuration, source, commands);
+        Server server = new Server(configuration, wrapper.apply(source), commands);
         data.add(source);
         servers.add(server);
         ports.add(server.open());

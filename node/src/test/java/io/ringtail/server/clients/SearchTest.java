@@ -178,9 +178,9 @@ class SearchTest {
     }
 
     @Test
-    void inATransactionASearchFollowsTheCommit() throws IOException {
+    void inATransactionASearchKeepsItsPlace() throws IOException {
         run("MULTI", "FT.CREATE i SCHEMA n NUMERIC", "FT.SEARCH i * NOCONTENT", "HSET d:1 n 1", "FT.INFO j", "PING");
-        assertThat(ask("EXEC")).isEqualTo("[+OK, [:1, $d:1], :1, -Unknown index name, +PONG]");
+        assertThat(ask("EXEC")).isEqualTo("[+OK, [:0], :1, -Unknown index name, +PONG]");
     }
 
     @Test
@@ -209,6 +209,18 @@ class SearchTest {
                 "FT.CURSOR READ all 1")) {
             assertThat(ask(line)).as(line).startsWith("-NOPERM");
         }
+    }
+
+    @Test
+    void nobodyTakesTheNamesOfAnotherUsersIndex() throws IOException {
+        createIndex();
+        run("FT.ALIASADD a i", "ACL SETUSER rival on nopass +@all %R~* ~own:*", "AUTH rival x");
+        run("FT.CREATE own PREFIX 1 own: SCHEMA n NUMERIC", "FT.ALIASADD b own", "FT.ALIASDEL b");
+        assertThat(ask("FT.CREATE a PREFIX 1 own: SCHEMA n NUMERIC")).isEqualTo("-Index already exists");
+        for (String line : List.of("FT.ALIASUPDATE a own", "FT.ALIASADD i own", "FT.ALIASUPDATE i own")) {
+            assertThat(ask(line)).as(line).startsWith("-NOPERM");
+        }
+        assertThat(ask("FT.ALIASLIST i")).isEqualTo("[$a]");
     }
 
     private void restart(List<String> lost) throws IOException {

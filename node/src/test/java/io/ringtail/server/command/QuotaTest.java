@@ -149,6 +149,40 @@ class QuotaTest {
     }
 
     @Test
+    void knownConsumersDrainAStreamButNamesAddNothing() throws IOException {
+        run(admin, "XADD n:s 1 f v", "XGROUP CREATE n:s g 0", "SADD n:set a b", "SADD n:other c");
+        run(admin, "XGROUP CREATECONSUMER n:s g known", "XGROUP CREATECONSUMER n:s g " + VALUE);
+        exceed("n:");
+        for (String adding : List.of(
+                "XREADGROUP GROUP g new STREAMS n:s >",
+                "XREADGROUP GROUP g new BLOCK 0 STREAMS n:s >",
+                "XREADGROUP GROUP g " + VALUE + " STREAMS n:s >",
+                "RENAME n:set n:" + VALUE,
+                "SMOVE n:set n:new a")) {
+            assertThat(admin.ask(adding)).as(adding).startsWith("-OOM the keyspace 'n:'");
+        }
+        assertThat(admin.ask("XREADGROUP GROUP g known STREAMS n:s >")).contains("1-0");
+        assertThat(admin.ask("XACK n:s g 1")).isEqualTo(":1");
+        assertThat(admin.ask("SMOVE n:set n:other a")).isEqualTo(":1");
+    }
+
+    @Test
+    void aClientThatHasWaitedAndAFeedAddNothing() throws IOException {
+        run(admin, "RT.FEED CREATE w PREFIX fed: STREAM w:feed");
+        RespSocket waiting = clients.open(three.port(three.leaderOf("{w}")));
+        waiting.send("BLMOVE {w} w:{w} LEFT LEFT 0");
+        await(clients.open(waiting.port()), "INFO clients", "blocked_clients:1");
+        exceed("w:");
+        run(admin, "RPUSH {w} v", "SET fed:1 v");
+        assertThat(waiting.read()).startsWith("-OOM the keyspace 'w:'");
+        assertThat(admin.ask("LLEN {w}")).isEqualTo(":1");
+        await(admin, "RT.FEED LIST", "over its quota");
+        run(admin, "RT.KEYSPACE SET w: quota 0");
+        await(admin, "XRANGE w:feed - +", "fed:1");
+        run(admin, "RT.FEED DROP w");
+    }
+
+    @Test
     void transactionsAndScriptsAreRefusedWhole() throws IOException {
         RespSocket early = clients.open(three.port(1), "MULTI", "SET free v", "SET t:k v");
         exceed("t:");

@@ -13,6 +13,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
 import java.util.concurrent.ThreadLocalRandom;
@@ -81,7 +82,7 @@ final class ScanCommands {
                 .flags(WRITE)
                 .docs("server", "1.0.0", "O(1)", "Deletes all keys of the database.", "[ASYNC|SYNC]");
         table.add("flushall", -1, ScanCommands::flushall)
-                .flags(WRITE)
+                .flags(WRITE, CommandFlag.ALL_DATABASES)
                 .docs("server", "1.0.0", "O(1)", "Deletes all keys of all databases.", "[ASYNC|SYNC]");
     }
 

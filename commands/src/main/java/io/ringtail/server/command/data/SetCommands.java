@@ -120,6 +120,9 @@ final class SetCommands {
         boolean isSame = Arrays.equals(source.bytes(), 0, source.size(), destination.bytes(), 0, destination.size());
         if (there && !isSame) {
             Call.checkElement(destination, request.size(3));
+            if (!found) {
+                call.limits().checkQuota(destination);
+            }
             put(call, to, 3, found && to.find(request.array(), request.offset(3), request.size(3)));
             from.remove(request.array(), request.offset(3), request.size(3));
             from.commit();

@@ -5,6 +5,7 @@ import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
+import io.ringtail.engine.record.Key;
 import io.ringtail.server.collection.ConsumerGroup;
 import io.ringtail.server.collection.OpenStream;
 import io.ringtail.server.collection.StreamId;
@@ -19,6 +20,11 @@ import java.util.Locale;
 
 /** {@code XGROUP}: consumer groups and their consumers. Stateless; each handler is confined to its call's thread. */
 final class GroupCommands {
+    /**
+     * Consumers may drain a stream that is over its quota. But each pending entry repeats the names of its group and
+     * its consumer, so these have to be short.
+     */
+    private static final int SHORT_NAMES_BYTES = 256;
     private static final int KEY = 2;
     private static final int GROUP = 3;
 
@@ -79,6 +85,9 @@ final class GroupCommands {
     static void see(Call call, int key, ConsumerGroup group, byte[] consumer, boolean isActive) {
         long nowMillis = call.data().nowMillis();
         ConsumerGroup.Reader before = group.consumer(consumer);
+        if (before == null || (isActive && group.name().length + consumer.length > SHORT_NAMES_BYTES)) {
+            call.limits().checkQuota(call.key(key, new Key()));
+        }
         long activeMillis = isActive ? nowMillis : before == null ? ConsumerGroup.NEVER : before.activeMillis();
         group.putConsumer(new ConsumerGroup.Reader(consumer, nowMillis, activeMillis));
         if (before == null) {

@@ -2,6 +2,7 @@ package io.ringtail.server.command.service;
 
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -23,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class Quotas {
     /** Redis refuses these at its {@code maxmemory}. Here they pass, because expiry makes a keyspace smaller. */
     private static final Set<String> EXPIRING = Set.of("hexpire", "hpexpire", "hexpireat", "hpexpireat");
-    /** These add nothing to the store, but may carry data from one keyspace into another. */
+    /** Within a keyspace, data may move to a longer name of up to this size. */
+    private static final int SHORT_KEY_BYTES = 64;
+
+    /** These may carry data from one keyspace into another, or to a longer name. */
     private static final Set<String> MOVING = Set.of("rename", "renamenx", "smove");
 
     /** @param bytes of one copy of the keyspace, in the whole cluster */
@@ -69,21 +73,36 @@ public final class Quotas {
         if (!isAnyExceeded) {
             return null;
         }
-        // The quota is that of the current topology, so a higher quota lets writes in at once.
-        for (Keyspace keyspace :
-                growing(Objects.requireNonNull(data.cluster()).node().ring(), command, request)) {
-            if (use(keyspace).isExceeded()) {
-                return "OOM the keyspace '" + escaped(keyspace.prefix().getBytes(StandardCharsets.UTF_8))
-                        + "' is over its quota of " + keyspace.quotaBytes() + " bytes";
+        for (Keyspace keyspace : growing(ring(), command, request)) {
+            if (refusal(keyspace) instanceof String refusal) {
+                return refusal;
             }
         }
         return null;
     }
 
+    /** The same for adding to one key. */
+    public @Nullable String refusal(Key key) {
+        return isAnyExceeded ? refusal(ring().keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize())) : null;
+    }
+
+    private @Nullable String refusal(Keyspace keyspace) {
+        return use(keyspace).isExceeded()
+                ? "OOM the keyspace '" + escaped(keyspace.prefix().getBytes(StandardCharsets.UTF_8))
+                        + "' is over its quota of " + keyspace.quotaBytes() + " bytes"
+                : null;
+    }
+
+    /** The quota is that of the current topology, so a higher quota lets writes in at once. */
+    private Ring ring() {
+        return Objects.requireNonNull(data.cluster()).node().ring();
+    }
+
     private static List<Keyspace> growing(Ring ring, Command command, Request request) {
         if (MOVING.contains(command.fullName())) {
             Keyspace target = keyspace(ring, request, 2);
-            return target.equals(keyspace(ring, request, 1)) ? List.of() : List.of(target);
+            boolean isShort = request.size(2) <= Math.max(request.size(1), SHORT_KEY_BYTES);
+            return isShort && target.equals(keyspace(ring, request, 1)) ? List.of() : List.of(target);
         }
         if (!command.has(CommandFlag.DENYOOM) || EXPIRING.contains(command.fullName())) {
             return List.of();
@@ -92,7 +111,8 @@ public final class Quotas {
         CommandTraits traits = CommandTraits.of(command);
         KeyPositions.forEach(command, request, index -> {
             List<String> done = traits.doneTo(command, request, index);
-            if (done.contains("insert") || done.contains("update")) {
+            boolean mayRewrite = done.contains("RW") && !done.contains("delete");
+            if (mayRewrite || done.contains("insert") || done.contains("update")) {
                 growing.add(keyspace(ring, request, index));
             }
         });

@@ -62,7 +62,7 @@ final class CommandChecks {
                 return state;
             }
         } else if (job.parts() instanceof SplitTransaction) {
-            // Its commands on data are committed, so nothing may refuse it any more.
+            // Some of its commands have taken effect, so nothing may refuse it any more.
             return JobState.READY;
         }
         Command command = job.command();
@@ -176,13 +176,15 @@ final class CommandChecks {
             }
         } else {
             job.client().intent.kind(WriteKind.REMOVES);
+            if (command.has(CommandFlag.DENYOOM)
+                    && !isDistributed
+                    && !job.isAnnounced()
+                    && services.data().writeRefusal(WriteKind.ADDS, WriteKinds.bytesOf(job)) instanceof String full) {
+                return reject(job, command, reply, full);
+            }
         }
         // A placed job may have locks, which others wait for.
-        if (services.pause().holds(writes)
-                && !isPlaced
-                && job.origin().heedsPause()
-                && !command.has(CommandFlag.NO_AUTH)
-                && !command.fullName().startsWith("client|")) {
+        if (services.pause().holds(true) && !isPlaced && isPaused(job)) {
             return Wait.POSTPONED;
         }
         if (open != null) {
@@ -193,6 +195,14 @@ final class CommandChecks {
             return runner.fail(job, command, reply, "CLUSTERDOWN other nodes have just come to the cluster, try again");
         }
         return JobState.READY;
+    }
+
+    private boolean isPaused(Job job) {
+        boolean writes = job.has(CommandFlag.WRITE) || job.has(CommandFlag.DEFINES) || job.has(CommandFlag.PUBLISHES);
+        return services.pause().holds(writes)
+                && job.origin().heedsPause()
+                && !job.command().has(CommandFlag.NO_AUTH)
+                && !job.command().fullName().startsWith("client|");
     }
 
     private @Nullable String refusalByQuota(Job job) {
@@ -218,7 +228,7 @@ final class CommandChecks {
         if (command.has(CommandFlag.NO_MULTI)) {
             return reject(job, command, reply, "ERR Command not allowed inside a transaction");
         }
-        if (!transaction.add(job.request(), command.has(CommandFlag.WRITE))) {
+        if (!transaction.add(job.request(), command.has(CommandFlag.WRITE) || command.has(CommandFlag.DEFINES))) {
             return reject(job, command, reply, "ERR transaction is too large");
         }
         int databaseCount = runner.call.databaseCount();

@@ -39,9 +39,11 @@ import io.ringtail.server.job.run.Statistics;
 import io.ringtail.server.job.run.TrackedReads;
 import io.ringtail.server.job.run.WriteKinds;
 import io.ringtail.server.job.transaction.SplitTransaction;
+import io.ringtail.server.job.transaction.StepOrder;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,14 +119,13 @@ public final class Dispatcher implements JobExecutor {
     public JobState run(Job job, ReplyWriter reply) {
         Command command = job.command();
         if (job.parts() instanceof SplitTransaction split) {
-            return split.finish(context, runner, job, reply);
+            return split.advance(context, runner, job, reply);
         }
         if (command.has(CommandFlag.PUBLISHES)) {
             if (!job.client().pending.mayPublish()) {
                 return Wait.BEHIND;
             }
-            if (services.pause().holds(true)
-                    || services.messaging().isCongested(job.host().loopIndex())) {
+            if (services.messaging().isCongested(job.host().loopIndex())) {
                 return Wait.POSTPONED;
             }
         }
@@ -145,8 +146,8 @@ public final class Dispatcher implements JobExecutor {
 
     private JobState runAlone(Job job, ReplyWriter reply) {
         announce(job);
-        if (job.queued() != null && job.has(CommandFlag.AWAITS) && SplitTransaction.isNeeded(job)) {
-            return SplitTransaction.begin(job);
+        if (job.queued() != null && SplitTransaction.isNeededAlone(job)) {
+            return split(job, reply);
         }
         JobState state = mayWait(job) ? runOrWait(job, reply) : driver.runHere(job, job.origin(), reply);
         if (execution.overlay.hasDeferred() && mayBeAwaited(job)) {
@@ -154,6 +155,16 @@ public final class Dispatcher implements JobExecutor {
             runner.section.leave();
         }
         return state;
+    }
+
+    private JobState split(Job job, ReplyWriter reply) {
+        if (!job.client().pending.isEmpty()) {
+            return Wait.BEHIND;
+        }
+        return switch (StepOrder.of(Objects.requireNonNull(job.queued()), job.caller(), call.databaseCount())) {
+            case StepOrder.Refused(String reason) -> checks.reject(job, job.command(), reply, reason);
+            case StepOrder.Placed placed -> SplitTransaction.begin(job, placed).advance(context, runner, job, reply);
+        };
     }
 
     private boolean mayBeAwaited(Job job) {
@@ -175,7 +186,7 @@ public final class Dispatcher implements JobExecutor {
         }
         announce(job);
         if (SplitTransaction.isNeeded(job)) {
-            return SplitTransaction.begin(job);
+            return split(job, reply);
         }
         if (mayWait(job)) {
             return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;

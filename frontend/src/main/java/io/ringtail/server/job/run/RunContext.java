@@ -45,6 +45,7 @@ public final class RunContext {
         this.services = services;
         call = new Call(execution);
         statistics = new Statistics(services, call);
+        call.limits().quotas(services.quotas()::refusal);
         call.limits().keeps(services.data().memory().valueBytesMax());
         services.configuration()
                 .whenChanged(

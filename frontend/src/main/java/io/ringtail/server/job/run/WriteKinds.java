@@ -32,6 +32,8 @@ public final class WriteKinds {
             case "expire", "pexpire", "expireat", "pexpireat", "getex", "persist" -> WriteKind.MIXED;
             case "hexpire", "hpexpire", "hexpireat", "hpexpireat", "hgetex", "hpersist" -> WriteKind.MIXED;
             case "xreadgroup", "xclaim", "xautoclaim", "xnack", "xcfgset" -> WriteKind.MIXED;
+            case "smove", "xgroup|setid" -> WriteKind.MIXED;
+            case "json.numincrby", "json.nummultby", "json.numpowby", "json.toggle" -> WriteKind.MIXED;
             case "rename", "renamenx", "move", "swapdb" -> WriteKind.ADDS;
             default -> command.has(CommandFlag.DENYOOM) ? WriteKind.ADDS : WriteKind.REMOVES;
         };

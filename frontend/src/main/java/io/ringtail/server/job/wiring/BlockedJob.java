@@ -7,6 +7,7 @@ import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Command;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.service.Services;
@@ -267,8 +268,9 @@ final class BlockedJob implements Delegates.Blocked {
 
     private void goOn() {
         if (!isRunning && !isOver && lastWord == null && !offers.isEmpty()) {
-            // The user may have changed while the client waited.
-            String refusal = context.services.security().refusal(client, taking.command(), request);
+            // The user or the size of a keyspace may have changed while the client waited.
+            String denial = context.services.security().refusal(client, taking.command(), request);
+            String refusal = denial != null ? denial : context.services.quotas().refusal(taking.command(), request);
             lastWord = refusal == null ? null : ascii("-" + refusal + "\r\n");
         }
         if (!isRunning && !isOver && lastWord != null) {
@@ -302,7 +304,7 @@ final class BlockedJob implements Delegates.Blocked {
 
     /** Returns whether the group that is running has taken something for the client. */
     private boolean takeInGroup(int source) {
-        if (isRunning || isOver || lastWord != null || Security.check(caller, taking.command(), request) != null) {
+        if (isRunning || isOver || lastWord != null || !isStillAdmitted()) {
             return false;
         }
         ClientState state = client.state();
@@ -316,6 +318,14 @@ final class BlockedJob implements Delegates.Blocked {
         state.wroteElsewhere();
         running(true);
         return true;
+    }
+
+    /** A job that joins a running group does not pass the dispatcher's checks. */
+    private boolean isStillAdmitted() {
+        Command command = taking.command();
+        return Security.check(caller, command, request) == null
+                && context.services.quotas().refusal(command, request) == null
+                && !context.services.pause().holds(command.has(WRITE));
     }
 
     private void groupEnded(int source, JobBatch batch) {

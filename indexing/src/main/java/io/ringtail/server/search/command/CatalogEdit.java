@@ -5,7 +5,9 @@ import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.server.search.catalog.SearchIndex;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +17,18 @@ import org.jspecify.annotations.Nullable;
  * Confined to one attempt of the proposer.
  */
 final class CatalogEdit {
+    private final List<IndexEntry> before;
     private final List<IndexEntry> entries;
     private final int database;
 
     /** The id of an index that this edit defines. */
     private final long nextId;
+    /** The index that has the name of a new alias. The alias gets that name when the index is dropped. */
+    private @Nullable IndexEntry namesake;
 
     /** @param entries without void ones */
     CatalogEdit(List<IndexEntry> entries, int database, long nextId) {
+        before = entries;
         this.entries = new ArrayList<>(entries);
         this.database = database;
         this.nextId = nextId;
@@ -32,8 +38,16 @@ final class CatalogEdit {
         return entries;
     }
 
+    /** The former indexes that the edit has changed or dropped, or whose name it has made an alias. */
+    List<IndexEntry> affected() {
+        Set<IndexEntry> kept = new HashSet<>(entries);
+        return before.stream()
+                .filter(old -> !kept.contains(old) || old.equals(namesake))
+                .toList();
+    }
+
     void create(String name, IndexDefinition definition, long createdHlc, long nowMillis) {
-        if (named(name) != null) {
+        if (named(name) != null || aliased(name) != null) {
             throw new SearchException("Index already exists");
         }
         entries.add(entry(name, List.of(), createdHlc, nowMillis, definition));
@@ -56,6 +70,7 @@ final class CatalogEdit {
         if (aliased(alias) != null) {
             throw new SearchException("Alias already exists");
         }
+        namesake = named(alias);
         IndexEntry old = require(known);
         entries.set(
                 entries.indexOf(old),

@@ -1,6 +1,7 @@
 package io.ringtail.server.search.command;
 
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.protocol.Printable;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.IndexDefinition;
@@ -38,19 +39,17 @@ final class DefinitionCommands {
             throw new CommandException(Placements.MIXED);
         }
         long createdHlc = node.clock().tickAbove(node.store().floor(call.database()));
-        return change(
-                context,
-                call.database(),
-                edit -> edit.create(name, definition, createdHlc, node.clock().nowMillis()));
+        return editor(context, call)
+                .change(edit ->
+                        edit.create(name, definition, createdHlc, node.clock().nowMillis()));
     }
 
     static CompletableFuture<byte[]> alter(SearchContext context, Call call) {
         SearchIndex index = context.require(call, 1, () -> new SearchException(UNKNOWN));
         IndexDefinition altered = checked(index.definition().altered(SearchContext.words(call, 2)));
-        return change(
-                context,
-                call.database(),
-                edit -> edit.alter(index, altered, context.node().clock().nowMillis()));
+        return editor(context, call)
+                .change(edit ->
+                        edit.alter(index, altered, context.node().clock().nowMillis()));
     }
 
     private static String newName(Call call, int argument) {
@@ -92,26 +91,24 @@ final class DefinitionCommands {
 
     private static CompletableFuture<byte[]> drop(SearchContext context, Call call, boolean deletesKeys) {
         SearchIndex index = context.require(call, 1, () -> new SearchException(UNKNOWN_TO_DROP));
-        int database = call.database();
+        Editor editor = editor(context, call);
         if (!deletesKeys) {
-            return change(context, database, edit -> edit.drop(index));
+            return editor.change(edit -> edit.drop(index));
         }
         context.checkKeys(call, index.definition(), true);
-        return DocumentDeletion.run(context, index)
-                .thenCompose(_ -> change(context, database, edit -> edit.drop(index)));
+        return DocumentDeletion.run(context, index).thenCompose(_ -> editor.change(edit -> edit.drop(index)));
     }
 
     static CompletableFuture<byte[]> addAlias(SearchContext context, Call call) {
         String alias = newName(call, 1);
         SearchIndex index = aliasTarget(context, call);
-        return change(context, call.database(), edit -> edit.addAlias(alias, index));
+        return editor(context, call).change(edit -> edit.addAlias(alias, index));
     }
 
     static CompletableFuture<byte[]> updateAlias(SearchContext context, Call call) {
         String alias = newName(call, 1);
         SearchIndex index = aliasTarget(context, call);
-        checkAliased(context, call);
-        return change(context, call.database(), edit -> {
+        return editor(context, call).change(edit -> {
             boolean ignored = edit.removeAlias(alias);
             edit.addAlias(alias, index);
         });
@@ -119,8 +116,7 @@ final class DefinitionCommands {
 
     static CompletableFuture<byte[]> deleteAlias(SearchContext context, Call call) {
         String alias = SearchContext.name(call, 1);
-        checkAliased(context, call);
-        return change(context, call.database(), edit -> {
+        return editor(context, call).change(edit -> {
             if (!edit.removeAlias(alias)) {
                 throw new SearchException("Alias does not exist");
             }
@@ -130,21 +126,27 @@ final class DefinitionCommands {
     private static SearchIndex aliasTarget(SearchContext context, Call call) {
         SearchException unknown = new SearchException(UNKNOWN + " (or name is an alias itself)");
         SearchIndex index = context.require(call, 2, () -> unknown);
+        context.checkKeys(call, index.definition(), true);
         if (!index.entry().name().equals(SearchContext.name(call, 2))) {
             throw unknown;
         }
         return index;
     }
 
-    /** Nobody takes an alias away from an index that they may not read. */
-    private static void checkAliased(SearchContext context, Call call) {
-        if (context.indexes().find(call.database(), SearchContext.name(call, 1)) instanceof SearchIndex aliased) {
-            context.checkKeys(call, aliased.definition(), false);
-        }
+    private static Editor editor(SearchContext context, Call call) {
+        return new Editor(context, call.database(), context.ownerCheck(call));
     }
 
-    private static CompletableFuture<byte[]> change(SearchContext context, int database, Consumer<CatalogEdit> edit) {
-        return CatalogChange.propose(context.node().catalog(), context.indexes(), database, edit)
-                .thenCompose(version -> context.searches().whenAllHave(version).thenApply(_ -> OK));
+    /** Changes the catalog for one user. */
+    private record Editor(SearchContext context, int database, Consumer<IndexEntry> ownerCheck) {
+        CompletableFuture<byte[]> change(Consumer<CatalogEdit> change) {
+            Consumer<CatalogEdit> checked = edit -> {
+                change.accept(edit);
+                edit.affected().forEach(ownerCheck);
+            };
+            return CatalogChange.propose(context.node().catalog(), context.indexes(), database, checked)
+                    .thenCompose(
+                            version -> context.searches().whenAllHave(version).thenApply(_ -> OK));
+        }
     }
 }

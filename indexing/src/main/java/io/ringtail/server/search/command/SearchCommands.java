@@ -1,7 +1,12 @@
 package io.ringtail.server.search.command;
 
 import static io.ringtail.server.command.CommandFlag.AWAITS;
+import static io.ringtail.server.command.CommandFlag.DEFINES;
+import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
+import static io.ringtail.server.command.CommandFlag.USES_DATABASE;
+import static io.ringtail.server.command.Concern.Subject.INDEXES;
+import static io.ringtail.server.command.Concern.Subject.READ_KEYS;
 
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.engine.record.Key;
@@ -11,6 +16,7 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Concern;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.CursorRequest;
@@ -28,10 +34,12 @@ public final class SearchCommands {
 
     private final CommandTable table;
     private final Supplier<SearchContext> context;
+    private final IndexConcerns concerns;
 
     private SearchCommands(CommandTable table, Supplier<SearchContext> context) {
         this.table = table;
         this.context = context;
+        concerns = new IndexConcerns(context);
     }
 
     /** @param context is asked for when a command runs */
@@ -45,53 +53,64 @@ public final class SearchCommands {
     }
 
     private void addDefinitions() {
-        add("ft.create", -5, DefinitionCommands::create)
+        add("ft.create", -5, DefinitionCommands::create, concerns::ofCreate)
+                .flags(DEFINES, DENYOOM)
                 .docs(
                         "1.0.0",
                         "O(N), N keys of a node, in the background",
                         "Creates an index of hashes or JSON documents.",
                         "index [ON HASH|JSON] [PREFIX count prefix [prefix ...]] [option ...] SCHEMA field [field"
                                 + " ...]");
-        add("ft.alter", -5, DefinitionCommands::alter)
+        add("ft.alter", -5, DefinitionCommands::alter, concerns::ofAlter)
+                .flags(DEFINES, DENYOOM)
                 .docs(
                         "1.0.0",
                         "O(N), N keys of a node, in the background",
                         "Adds fields to an index.",
                         "index SCHEMA ADD field [field ...]");
-        add("ft.dropindex", -2, DefinitionCommands::dropIndex)
+        add("ft.dropindex", -2, DefinitionCommands::dropIndex, concerns::ofDropIndex)
+                .flags(DEFINES)
                 .docs("2.0.0", "O(1), or O(N) with DD", "Drops an index, and with DD its keys.", "index [DD]");
-        add("ft.drop", -2, DefinitionCommands::dropOfOld)
+        add("ft.drop", -2, DefinitionCommands::dropOfOld, concerns::ofOldDrop)
+                .flags(DEFINES)
                 .docs("1.0.0", "O(N), or O(1) with KEEPDOCS", "Drops an index and its keys.", "index [KEEPDOCS]");
-        add("ft.aliasadd", 3, DefinitionCommands::addAlias)
+        add("ft.aliasadd", 3, DefinitionCommands::addAlias, concerns.named(2, INDEXES))
+                .flags(DEFINES, DENYOOM)
                 .docs("1.0.0", "O(1)", "Gives an index another name.", "alias index");
-        add("ft.aliasupdate", 3, DefinitionCommands::updateAlias)
+        add("ft.aliasupdate", 3, DefinitionCommands::updateAlias, concerns.named(2, INDEXES))
+                .flags(DEFINES, DENYOOM)
                 .docs("1.0.0", "O(1)", "Adds an alias, or moves it to another index.", "alias index");
-        add("ft.aliasdel", 2, DefinitionCommands::deleteAlias).docs("1.0.0", "O(1)", "Removes an alias.", "alias");
+        add("ft.aliasdel", 2, DefinitionCommands::deleteAlias, concerns.named(1, INDEXES))
+                .flags(DEFINES)
+                .docs("1.0.0", "O(1)", "Removes an alias.", "alias");
     }
 
     private void addQueries() {
-        add("ft.search", -3, (of, call) -> ask(of, call, IndexRequest.Kind.SEARCH))
+        addQuery("ft.search", -3, IndexRequest.Kind.SEARCH)
                 .docs("1.0.0", "O(N), N matches", "Searches an index.", "index query [option ...]");
-        add("ft.aggregate", -3, (of, call) -> ask(of, call, IndexRequest.Kind.AGGREGATE))
+        addQuery("ft.aggregate", -3, IndexRequest.Kind.AGGREGATE)
                 .docs(
                         "1.1.0",
                         "O(N), N matches",
                         "Groups, sorts and transforms the matches of a query.",
                         "index query [step ...]");
-        add("ft.tagvals", 3, (of, call) -> ask(of, call, IndexRequest.Kind.TAGVALS))
+        addQuery("ft.tagvals", 3, IndexRequest.Kind.TAGVALS)
                 .docs("1.0.0", "O(N), N tags", "Lists the tags of a field.", "index field");
-        add("ft.info", 2, (of, call) -> ask(of, call, IndexRequest.Kind.INFO))
-                .docs("1.0.0", "O(1)", "Describes an index.", "index");
-        add("ft.cursor", -4, SearchCommands::cursor)
+        addQuery("ft.info", 2, IndexRequest.Kind.INFO).docs("1.0.0", "O(1)", "Describes an index.", "index");
+        add("ft.cursor", -4, SearchCommands::cursor, concerns.named(2, INDEXES))
                 .docs(
                         "1.1.0",
                         "O(N), N rows answered",
                         "Reads further rows of an aggregation, or ends it.",
                         "READ|DEL index cursor [COUNT count]");
         table.add("ft.aliaslist", 2, this::listAliases)
-                .flags(NOSCRIPT)
+                .flags(NOSCRIPT, USES_DATABASE)
+                .concern(Concern.always(INDEXES))
                 .docs("8.10.0", "O(N), N aliases", "Lists the aliases of an index.", "index");
-        table.add("ft._list", 1, this::list).flags(NOSCRIPT).docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
+        table.add("ft._list", 1, this::list)
+                .flags(NOSCRIPT, USES_DATABASE)
+                .concern(Concern.always(INDEXES))
+                .docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
     }
 
     private void addKeyDeletion() {
@@ -118,8 +137,14 @@ public final class SearchCommands {
         call.reply().integer(exists ? 1 : 0);
     }
 
-    private Command add(String name, int arity, Starter starter) {
-        return table.add(name, arity, call -> answer(call, starter)).flags(AWAITS, NOSCRIPT);
+    private Command addQuery(String name, int arity, IndexRequest.Kind kind) {
+        return add(name, arity, (of, call) -> ask(of, call, kind), concerns.named(1, READ_KEYS));
+    }
+
+    private Command add(String name, int arity, Starter starter, Concern.Finder concern) {
+        return table.add(name, arity, call -> answer(call, starter))
+                .flags(AWAITS, NOSCRIPT, USES_DATABASE)
+                .concern(concern);
     }
 
     private void answer(Call call, Starter starter) {

@@ -2,9 +2,11 @@ package io.ringtail.server.search.command;
 
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.protocol.Request;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.server.command.Call;
+import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.wiring.OwnCommands;
@@ -13,7 +15,9 @@ import io.ringtail.server.search.catalog.Placements;
 import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.Searches;
 import io.ringtail.server.security.Security;
+import io.ringtail.server.session.Caller;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -55,6 +59,20 @@ public record SearchContext(
         if (!mayUse(call, definition, writes)) {
             throw new CommandException(services.security().refusalOfIndex(call.caller(), definition.name()));
         }
+    }
+
+    /** Throws for an index whose keys the user may not write. Any thread may use the result, also after the call. */
+    Consumer<IndexEntry> ownerCheck(Call call) {
+        Caller caller = call.caller();
+        Request request = call.request().copy();
+        Command command = services.table().require(request);
+        return entry -> {
+            List<byte[]> prefixes =
+                    entry.prefixes().stream().map(IndexEntry::bytes).toList();
+            if (!Security.mayUse(caller, command, request, prefixes, true)) {
+                throw new SearchException(services.security().refusalOfIndex(caller, SearchIndex.shown(entry.name())));
+            }
+        };
     }
 
     boolean mayUse(Call call, IndexDefinition definition, boolean writes) {

@@ -1,6 +1,8 @@
 package io.ringtail.server.command.admin;
 
 import static io.ringtail.server.command.CommandFlag.ALLOW_BUSY;
+import static io.ringtail.server.command.CommandFlag.DEFINES;
+import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.admin.ScriptCommands.add;
 
@@ -9,6 +11,7 @@ import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Concern;
 import io.ringtail.server.command.GlobPattern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.dump.FunctionPayload;
@@ -50,16 +53,28 @@ final class FunctionCommands {
     static void register(CommandTable table, Scripts scripts) {
         FunctionCommands commands = new FunctionCommands(scripts);
         Subcommands function = ScriptCommands.container(table, "function", "7.0.0", "About function libraries.");
-        add(function, "delete", 3, commands::delete, "Deletes a library.", "library-name").flags(WORKER);
-        add(function, "dump", 2, commands::dump, "Serializes all libraries.", "").flags(WORKER);
-        add(function, "flush", -2, commands::flush, "Deletes all libraries.", "[ASYNC|SYNC]").flags(WORKER);
+        Concern.Finder changes = Concern.always(Concern.Subject.FUNCTIONS);
+        Concern.Finder lists = Concern.always(Concern.Subject.LISTING);
+        add(function, "delete", 3, commands::delete, "Deletes a library.", "library-name")
+                .flags(WORKER, DEFINES)
+                .concern(changes);
+        add(function, "dump", 2, commands::dump, "Serializes all libraries.", "").flags(WORKER).concern(lists);
+        add(function, "flush", -2, commands::flush, "Deletes all libraries.", "[ASYNC|SYNC]")
+                .flags(WORKER, DEFINES)
+                .concern(changes);
         add(function, "kill", 2, call -> ScriptCommands.kill(scripts, call, true), "Ends long functions.", "")
                 .flags(WORKER, ALLOW_BUSY);
-        add(function, "list", -2, commands::list, "Describes libraries.", "[LIBRARYNAME pattern] [WITHCODE]");
-        add(function, "load", -3, commands::load, "Adds a library.", "[REPLACE] function-code").flags(WORKER);
+        add(function, "list", -2, commands::list, "Describes libraries.", "[LIBRARYNAME pattern] [WITHCODE]")
+                .concern(lists);
+        add(function, "load", -3, commands::load, "Adds a library.", "[REPLACE] function-code")
+                .flags(WORKER, DEFINES, DENYOOM)
+                .concern(changes);
         add(function, "restore", -3, commands::restore, "Adds serialized libraries.", "payload [FLUSH|APPEND|REPLACE]")
-                .flags(WORKER);
-        add(function, "stats", 2, commands::stats, "Describes the function that runs.", "").flags(ALLOW_BUSY);
+                .flags(WORKER, DEFINES, DENYOOM)
+                .concern(changes);
+        add(function, "stats", 2, commands::stats, "Describes the function that runs.", "")
+                .flags(ALLOW_BUSY)
+                .concern(lists);
         HelpText.addTo(function.container());
     }
 

@@ -17,6 +17,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Concern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.command.service.Subcommands;
@@ -47,7 +48,8 @@ final class ScriptCommands {
         ScriptCommands commands = new ScriptCommands(scripts);
         Subcommands script = container(table, "script", "2.6.0", "About Lua scripts.");
         add(script, "exists", -3, commands::exists, "Says which scripts are cached.", "sha1 [sha1 ...]");
-        add(script, "flush", -2, commands::flush, "Empties the cache of every node.", "[ASYNC|SYNC]");
+        add(script, "flush", -2, commands::flush, "Empties the cache of every node.", "[ASYNC|SYNC]")
+                .concern(Concern.always(Concern.Subject.CACHED_SCRIPTS));
         add(script, "kill", 2, call -> kill(scripts, call, false), "Ends the long scripts of every node.", "")
                 .flags(ALLOW_BUSY, WORKER);
         add(script, "load", 3, commands::load, "Caches a script at every node.", "script");

@@ -14,6 +14,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreBackups.Item;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.HelpText;
@@ -50,7 +51,7 @@ public final class BackupCommands {
     public static void register(CommandTable table, Services services) {
         Subcommands backup = Subcommands.of(table, "rt.backup", "ringtail", "0.1.0",
                         "Serves the tool ringtail backup.")
-                .each("O(N), N files", ADMIN, NOSCRIPT, NO_MULTI, WORKER);
+                .each("O(N), N files", ADMIN, NOSCRIPT, NO_MULTI, WORKER, CommandFlag.ALL_DATABASES);
         BackupCommands all = new BackupCommands(services, backup);
         all.add("state", 2, all::state, "Tells the node's id, its clock and what it has besides keys.", "");
         all.add("begin", 3, all::begin, "Lists the tables, and keeps them.", "number");

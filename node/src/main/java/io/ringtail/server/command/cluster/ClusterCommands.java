@@ -19,7 +19,9 @@ import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFailure;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.Concern;
 import io.ringtail.server.command.HelpText;
 import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.command.service.ClusterMap;
@@ -69,10 +71,14 @@ public final class ClusterCommands {
         }, "Is refused: a node leaves with RT.LEAVE.", "[HARD|SOFT]").flags(ADMIN, NOSCRIPT);
         cluster.add("count-failure-reports", 3, commands::failureReports, "Counts the nodes that suspect a node.",
                 "node-id");
-        cluster.add("countkeysinslot", 3, commands::countKeys, "Counts the keys of a slot.", "slot").flags(WORKER);
+        cluster.add("countkeysinslot", 3, commands::countKeys, "Counts the keys of a slot.", "slot")
+                .flags(WORKER, CommandFlag.USES_DATABASE)
+                .concern(Concern.always(Concern.Subject.READ_KEYS));
         cluster.add("forget", 3, commands::forget, "Removes a node that owns nothing from the cluster.", "node-id")
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, WORKER);
-        cluster.add("getkeysinslot", 4, commands::keys, "Answers keys of a slot.", "slot count").flags(WORKER);
+        cluster.add("getkeysinslot", 4, commands::keys, "Answers keys of a slot.", "slot count")
+                .flags(WORKER, CommandFlag.USES_DATABASE)
+                .concern(Concern.always(Concern.Subject.READ_KEYS));
         cluster.add("info", 2, commands::info, "Describes the cluster.", "");
         cluster.add("keyslot", 3, ClusterCommands::keyslot, "Answers a key's slot.", "key");
         cluster.add("links", 2, commands::links, "Lists links to other nodes.", "");

@@ -10,6 +10,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.SlotArgument;
 import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.command.service.Fields;
@@ -46,7 +47,7 @@ final class SlotStatsCommand {
                         now -> traffic.sumBySlot(
                                 now.text(Settings.CLUSTER_SLOT_STATS_ENABLED).equals("yes")));
         cluster.subcommand("slot-stats", -4, call -> new SlotStatsCommand(call, services).run())
-                .flags(LOADING, STALE, WORKER)
+                .flags(LOADING, STALE, WORKER, CommandFlag.USES_DATABASE)
                 .docs(
                         "cluster",
                         "8.2.0",

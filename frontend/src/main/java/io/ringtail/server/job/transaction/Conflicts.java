@@ -1,0 +1,67 @@
+package io.ringtail.server.job.transaction;
+
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Concern;
+import io.ringtail.server.command.KeyPositions;
+import io.ringtail.server.command.NamedDatabases;
+import io.ringtail.server.job.QueuedTransaction;
+import io.ringtail.server.session.Topic;
+
+/** The indexes of a transaction's first and last command on data that conflict with a {@link Concern}. Immutable. */
+record Conflicts(int first, int last) {
+    /** @param databases the selected one for each command */
+    static Conflicts find(Concern concern, QueuedTransaction queued, int[] databases) {
+        int first = Integer.MAX_VALUE;
+        int last = -1;
+        for (int i = 0; i < queued.count(); i++) {
+            Command command = queued.command(i);
+            if (!QueuedTransaction.isDeferred(command)
+                    && conflicts(concern, command, queued.request(i), databases[i])) {
+                first = Math.min(first, i);
+                last = i;
+            }
+        }
+        return new Conflicts(first, last);
+    }
+
+    /** Whether it matters if a command on data, in the database {@code selected}, runs earlier or later. */
+    private static boolean conflicts(Concern concern, Command command, Request request, int selected) {
+        boolean writes = command.has(CommandFlag.WRITE);
+        return switch (concern.subject()) {
+            case LISTING -> false;
+            case INDEXES -> writes && usesIndexes(concern, command, selected);
+            case READ_KEYS -> writes && usesKeys(concern, command, request, selected);
+            case WRITTEN_KEYS ->
+                (writes || command.has(CommandFlag.READONLY)) && usesKeys(concern, command, request, selected);
+            case FUNCTIONS -> command.name().startsWith("fcall");
+            case CACHED_SCRIPTS ->
+                command.group().equals("scripting") && !command.name().startsWith("fcall");
+        };
+    }
+
+    /** A flush drops indexes, and a script may flush any database. */
+    private static boolean usesIndexes(Concern concern, Command command, int selected) {
+        return command.has(CommandFlag.SCRIPT)
+                || command.has(CommandFlag.ALL_DATABASES)
+                || (selected == concern.database()
+                        && (command.name().equals("flushdb") || command.group().equals("search")));
+    }
+
+    private static boolean usesKeys(Concern concern, Command command, Request request, int selected) {
+        if (usesIndexes(concern, command, selected)) {
+            return true;
+        }
+        if (selected != concern.database()
+                && NamedDatabases.arguments(command.name(), request).isEmpty()) {
+            return false;
+        }
+        boolean[] uses = {!KeyPositions.hasKeys(command) || command.has(CommandFlag.READS_BY_PATTERN)};
+        KeyPositions.forEach(command, request, index -> {
+            String key = Topic.text(request.bytes(index));
+            uses[0] |= concern.prefixes().stream().anyMatch(key::startsWith);
+        });
+        return uses[0];
+    }
+}

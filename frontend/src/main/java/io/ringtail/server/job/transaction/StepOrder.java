@@ -1,0 +1,120 @@
+package io.ringtail.server.job.transaction;
+
+import io.ringtail.protocol.Request;
+import io.ringtail.server.command.Command;
+import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.Concern;
+import io.ringtail.server.command.NamedDatabases;
+import io.ringtail.server.command.Numbers;
+import io.ringtail.server.job.QueuedTransaction;
+import io.ringtail.server.session.Caller;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Places the commands that have a {@link Concern}, here called steps, before or after a transaction's one commit. The
+ * result is that of running all commands in their order. Steps keep their order among themselves, and as few as
+ * possible go first, because a commit that fails cannot undo them.
+ *
+ * <p>A step cannot be placed if it conflicts with commands on data on both of its sides. Two commits would keep the
+ * order, but other clients or a crash could then find half of the writes. So such a transaction is refused.
+ *
+ * <p>Made for one transaction; confined to its event loop.
+ */
+public final class StepOrder {
+    /** Bounds the work for each command. Beyond so many prefixes, steps count as using all keys. */
+    private static final int PREFIXES_MAX = 64;
+
+    public sealed interface Outcome {}
+
+    /** @param early the steps that run before the commit */
+    public record Placed(List<Step> early) implements Outcome {}
+
+    public record Refused(String reason) implements Outcome {}
+
+    /** A queued command, with the database and the protocol that the commands before it have chosen. */
+    public record Step(int index, int database, int protocolVersion) {}
+
+    private final QueuedTransaction queued;
+    private final int[] databases;
+    private final List<Step> steps = new ArrayList<>();
+    private final Map<Concern, Conflicts> known = new HashMap<>();
+    private int knownPrefixCount;
+    /** Of the definitions so far. A later step may name an index or a feed that the transaction makes. */
+    private final Set<String> definedPrefixes = new TreeSet<>();
+
+    private StepOrder(QueuedTransaction queued, Caller caller, int databaseCount) {
+        this.queued = queued;
+        databases = new int[queued.count()];
+        int database = caller.database();
+        int protocolVersion = caller.protocolVersion();
+        for (int i = 0; i < queued.count(); i++) {
+            Command command = queued.command(i);
+            Request request = queued.request(i);
+            databases[i] = database;
+            if (command.concern() != null) {
+                steps.add(new Step(i, database, protocolVersion));
+            } else if (command.fullName().equals("hello") && request.count() > 1) {
+                long asked = Numbers.longOr(request, 1, 0);
+                protocolVersion = asked == 2 || asked == 3 ? (int) asked : protocolVersion;
+            }
+            database = NamedDatabases.after(command.name(), request, database, databaseCount);
+        }
+    }
+
+    public static Outcome of(QueuedTransaction queued, Caller caller, int databaseCount) {
+        return new StepOrder(queued, caller, databaseCount).place();
+    }
+
+    private Outcome place() {
+        int earlyCount = 0;
+        // Why the steps so far cannot go first.
+        String obstacle = null;
+        for (int i = 0; i < steps.size(); i++) {
+            int index = steps.get(i).index();
+            Conflicts conflicts = known.computeIfAbsent(concernOf(index), this::findConflicts);
+            if (conflicts.first() < index) {
+                obstacle = name(index) + " cannot run between " + name(conflicts.first()) + " and ";
+            } else if (queued.command(index).has(CommandFlag.DEFINES)
+                    && !queued.watched().isEmpty()) {
+                obstacle = name(index) + " cannot run between 'watch' and ";
+            }
+            if (conflicts.last() > index) {
+                if (obstacle != null) {
+                    return new Refused(obstacle + name(conflicts.last()) + " in a transaction; send it by itself");
+                }
+                earlyCount = i + 1;
+            }
+        }
+        return new Placed(steps.subList(0, earlyCount));
+    }
+
+    private String name(int index) {
+        return "'" + queued.command(index).fullName() + "'";
+    }
+
+    private Concern concernOf(int index) {
+        Command command = queued.command(index);
+        Concern own = Objects.requireNonNull(command.concern()).find(queued.request(index), databases[index]);
+        if (knownPrefixCount + definedPrefixes.size() + own.prefixes().size() > PREFIXES_MAX) {
+            knownPrefixCount = PREFIXES_MAX + 1;
+            return new Concern(own.subject(), own.database(), Concern.ALL_KEYS);
+        }
+        Set<String> prefixes = new TreeSet<>(definedPrefixes);
+        prefixes.addAll(own.prefixes());
+        if (command.has(CommandFlag.DEFINES) && command.has(CommandFlag.USES_DATABASE)) {
+            definedPrefixes.addAll(own.prefixes());
+        }
+        return new Concern(own.subject(), own.database(), List.copyOf(prefixes));
+    }
+
+    private Conflicts findConflicts(Concern concern) {
+        knownPrefixCount += concern.prefixes().size();
+        return Conflicts.find(concern, queued, databases);
+    }
+}

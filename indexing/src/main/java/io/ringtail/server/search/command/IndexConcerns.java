@@ -1,0 +1,62 @@
+package io.ringtail.server.search.command;
+
+import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.protocol.Request;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.server.command.Concern;
+import io.ringtail.server.command.Concern.Subject;
+import io.ringtail.server.search.catalog.SearchIndex;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Finds the {@link Concern} of each {@code FT.*} command. Safe for concurrent use. */
+record IndexConcerns(Supplier<SearchContext> context) {
+    /** For a command that names an index in an argument. */
+    Concern.Finder named(int argument, Subject subject) {
+        return (request, database) -> {
+            SearchIndex index = context.get().indexes().find(database, IndexEntry.text(request.bytes(argument)));
+            return new Concern(
+                    subject, database, index == null ? List.of() : index.entry().prefixes());
+        };
+    }
+
+    Concern ofCreate(Request request, int database) {
+        List<byte[]> words =
+                IntStream.range(2, request.count()).mapToObj(request::bytes).toList();
+        try {
+            List<byte[]> prefixes = IndexDefinition.parse("", words).prefixes();
+            return new Concern(
+                    ofDefinition(request),
+                    database,
+                    prefixes.stream().map(IndexEntry::text).toList());
+        } catch (SearchException e) {
+            // The command will fail in the same way wherever it runs.
+            return new Concern(Subject.LISTING, database, List.of());
+        }
+    }
+
+    Concern ofAlter(Request request, int database) {
+        return named(1, ofDefinition(request)).find(request, database);
+    }
+
+    Concern ofDropIndex(Request request, int database) {
+        return named(1, has(request, "DD") ? Subject.WRITTEN_KEYS : Subject.INDEXES)
+                .find(request, database);
+    }
+
+    Concern ofOldDrop(Request request, int database) {
+        return named(1, has(request, "KEEPDOCS") ? Subject.INDEXES : Subject.WRITTEN_KEYS)
+                .find(request, database);
+    }
+
+    /** An index gets the keys that are written before it and after it alike, unless it skips the older ones. */
+    private static Subject ofDefinition(Request request) {
+        return has(request, "SKIPINITIALSCAN") ? Subject.READ_KEYS : Subject.INDEXES;
+    }
+
+    private static boolean has(Request request, String option) {
+        return IntStream.range(2, request.count()).anyMatch(i -> request.is(i, option));
+    }
+}
