@@ -4,6 +4,7 @@ import io.ringtail.bench.changes.ChangesCommand;
 import io.ringtail.bench.changes.RepairBenchCommand;
 import io.ringtail.bench.compare.EngineComparison;
 import io.ringtail.bench.gossip.GossipCommand;
+import io.ringtail.bench.load.ClientsCommand;
 import io.ringtail.bench.load.QuotasCommand;
 import io.ringtail.bench.load.TlsBenchCommand;
 import io.ringtail.bench.mixes.CoresCommand;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Option;
             LargeCommand.class,
             CoresCommand.class,
             DiskCommand.class,
+            ClientsCommand.class,
             PresetMixes.Cluster.class,
             LoadCommand.class,
             EngineComparison.class,

@@ -14,7 +14,7 @@ public final class MemoryGroup implements Closeable {
 
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
     private static final String ADVICE = "run as root, or in a scope of your own:"
-            + " systemd-run --user --scope -p Delegate=yes ./ringtail bench disk";
+            + " systemd-run --user --scope -p Delegate=yes ./ringtail bench ...";
 
     private final Path directory;
 

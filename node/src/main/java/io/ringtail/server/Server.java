@@ -84,7 +84,7 @@ public final class Server implements AutoCloseable {
         Services services = new Services(
                 configuration,
                 sessions,
-                new Messaging(configuration, sessions),
+                new Messaging(configuration, sessions, data.memory()),
                 new Scripts(configuration, data.functions(), data::wallMillis),
                 new Security(configuration, table, sessions, data.users()),
                 new WaitQueues(),

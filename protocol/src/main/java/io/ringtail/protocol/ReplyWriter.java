@@ -585,7 +585,12 @@ public final class ReplyWriter {
         }
     }
 
-    /** Small arrays are not worth telling of: every connection has one. */
+    /** The part of {@link #capacityBytes} that its {@link BufferMemory} has not been told of. */
+    public long uncountedBytes() {
+        return capacityBytes() - countedBytes;
+    }
+
+    /** Small arrays are left to the writer's owner, which can count them without touching shared memory. */
     private void count() {
         long capacity = capacityBytes();
         long counted = capacity > KEPT_BYTES ? capacity : 0;

@@ -44,6 +44,13 @@ public final class Request {
         this.count = 0;
         this.refusal = null;
         if (offsets.length > KEPT_ARGUMENTS) {
+            trim();
+        }
+    }
+
+    /** Gives back the room for many arguments. It must have none. */
+    void trim() {
+        if (offsets.length > INITIAL_ARGUMENTS) {
             offsets = new int[INITIAL_ARGUMENTS];
             sizes = new int[INITIAL_ARGUMENTS];
         }

@@ -330,6 +330,28 @@ public final class RequestDecoder {
         }
     }
 
+    /**
+     * As {@link #trim()}, and also shrinks an array that is nearly empty. {@code request} is the object that {@link
+     * #next} fills, which would keep the old array alive.
+     */
+    public void trim(Request request) {
+        int held = limit - start;
+        if (held == 0) {
+            trim();
+        } else if (held < array.length / 8 && array.length > MIN_BYTES) {
+            move(new byte[capacityFor(held)]);
+        }
+        if (missingArguments == 0 || held == 0) {
+            begin(request);
+            request.trim();
+        }
+    }
+
+    /** Bytes that are still to come of the argument that is being read; 0 if its length is not known. */
+    public int missingBytes() {
+        return Math.max(0, bulkBytes - (limit - position));
+    }
+
     /** Gives its memory back, whatever it holds: its connection is gone, and it is of no use any more. */
     public void release() {
         start = limit;
@@ -610,7 +632,7 @@ public final class RequestDecoder {
                 move(new byte[capacityFor(held)]);
             }
         }
-        if (filling == null && (placesBytes > 0 || request.array().length > KEPT_BYTES)) {
+        if (filling == null && (placesBytes > 0 || request.array() != array)) {
             // Nobody looks at the request before any more, which was a large one.
             begin(request);
         }

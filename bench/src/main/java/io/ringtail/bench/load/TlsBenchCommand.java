@@ -48,9 +48,14 @@ public final class TlsBenchCommand extends Subcommand {
         return 0;
     }
 
-    private static List<String> options(Path directory, int port) throws IOException {
+    static Path certificate(Path directory, int port) {
+        return directory.resolve(port + ".crt");
+    }
+
+    /** Makes a key and its {@link #certificate}. */
+    static List<String> options(Path directory, int port) throws IOException {
         String key = directory.resolve(port + ".key").toString();
-        String certificate = directory.resolve(port + ".crt").toString();
+        String certificate = certificate(directory, port).toString();
         Programs.run(List.of(
                 "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost",
                 "-keyout", key, "-out", certificate));

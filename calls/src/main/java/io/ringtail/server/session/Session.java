@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * alone. {@code CLIENT LIST} on another thread reads it without a lock and may see a value a moment old.
  */
 public final class Session {
+    /** About what a watched key takes beside its name. */
+    private static final int WATCHED_KEY_BYTES = 128;
+
     private final long id;
     private final Connection connection;
     private final String peer;
@@ -39,6 +42,8 @@ public final class Session {
     private String lastCommand = "NULL";
     private @Nullable Transaction transaction;
     private List<WatchedKey> watched = List.of();
+    private long watchedBytes;
+    private long awaitedBytes;
     private final ClientState state = new ClientState();
     private int loopIndex;
     private final AtomicInteger unannouncedScripts = new AtomicInteger();
@@ -310,6 +315,17 @@ public final class Session {
         return open == null ? 0 : open.bytes();
     }
 
+    /** Of all that the client's commands have left here: a transaction, watched and awaited keys, and names. */
+    public long keptBytes() {
+        long names = (long) name.length() + libraryName.length() + libraryVersion.length();
+        return transactionBytes() + watchedBytes + awaitedBytes + names;
+    }
+
+    /** Says what the client's places in the lines of keys take, until it is no longer {@link #blocked}. */
+    public void awaits(long bytes) {
+        awaitedBytes = bytes;
+    }
+
     public void beginTransaction() {
         transaction = new Transaction();
     }
@@ -317,7 +333,7 @@ public final class Session {
     /** Forgets the transaction and the watched keys. */
     public void endTransaction() {
         transaction = null;
-        watched = List.of();
+        unwatch();
     }
 
     public List<WatchedKey> watched() {
@@ -330,9 +346,11 @@ public final class Session {
             watched = new ArrayList<>();
         }
         watched.add(key);
+        watchedBytes += WATCHED_KEY_BYTES + key.key().length;
     }
 
     public void unwatch() {
+        watchedBytes = 0;
         watched = List.of();
     }
 
@@ -343,5 +361,6 @@ public final class Session {
 
     public void blocked(boolean waits) {
         isBlocked = waits;
+        awaitedBytes = waits ? awaitedBytes : 0;
     }
 }

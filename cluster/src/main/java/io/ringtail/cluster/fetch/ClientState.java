@@ -230,6 +230,19 @@ public final class ClientState {
         return submission != null && submission.isOpen() ? submission : null;
     }
 
+    /** Lets go of the writes and reads that have ended. */
+    public void forgetSettled() {
+        submission = openSubmission();
+        pending.forgetSettled();
+    }
+
+    /** Frees the room that is kept for later jobs. */
+    public void trim() {
+        forgetSettled();
+        pending.trim();
+        fetched.trim();
+    }
+
     public void submits(Submission opened) {
         submission = opened;
     }

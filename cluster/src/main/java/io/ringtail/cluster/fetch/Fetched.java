@@ -228,6 +228,17 @@ public final class Fetched {
         return gatherings.isEmpty() || gatherings.getLast().isDone() ? null : gatherings.getLast();
     }
 
+    /** At most what the entries take that are kept for later jobs. */
+    public long spareBytes() {
+        return (long) Math.min(entries.length, KEPT_RECORDS) * FetchedRecord.KEPT_VALUE_BYTES;
+    }
+
+    void trim() {
+        if (count == 0 && entries.length > 0) {
+            entries = new FetchedRecord[0];
+        }
+    }
+
     /** Forgets the records, and ignores the answers that are still to come. */
     public void clear() {
         if (count > KEPT_RECORDS) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The record of one key in {@link Fetched}. Reused for key after key. Confined to the client's loop. */
 public final class FetchedRecord {
-    private static final int KEPT_VALUE_BYTES = 4096;
+    static final int KEPT_VALUE_BYTES = 4096;
 
     /** Whether all replicas hold what this node holds. */
     public enum Agreement {

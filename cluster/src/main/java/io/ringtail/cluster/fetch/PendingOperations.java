@@ -134,6 +134,17 @@ public final class PendingOperations {
         return unheld.mayHave(key.token());
     }
 
+    void forgetSettled() {
+        dropSettled();
+        dropSettledReads();
+    }
+
+    void trim() {
+        forgetSettledKeys();
+        blind.trim();
+        unheld.trim();
+    }
+
     private void forgetSettledKeys() {
         if (!(blind.isEmpty() && unheld.isEmpty()) && !hasWrites()) {
             blind.clear();
@@ -244,7 +255,9 @@ public final class PendingOperations {
     private static final class FewTokens {
         private static final int MAX = 1024;
 
-        private long[] tokens = new long[0];
+        private static final long[] NONE = {};
+
+        private long[] tokens = NONE;
         private int count;
 
         void add(long token) {
@@ -271,6 +284,10 @@ public final class PendingOperations {
                 }
             }
             return false;
+        }
+
+        void trim() {
+            tokens = count == 0 ? NONE : tokens;
         }
 
         void clear() {

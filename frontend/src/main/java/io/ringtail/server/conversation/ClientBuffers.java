@@ -13,6 +13,9 @@ final class ClientBuffers {
 
     private static final long IDLE_MILLIS = 2000;
 
+/** What the small tables of a pipeline keep at most, however long the pipeline was. */
+private static final int TABLE_BYTES_MAX = 64 << 10;
+
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LoggerFactory.getLogger(ClientBuffers.class));
 
     /** The conversation. */
@@ -24,15 +27,24 @@ final class ClientBuffers {
         void end();
     }
 
-    private final EventLoopContext loop;
-    private final Session session;
-    private final Input input;
-    private final Pipeline pipeline;
+    final Session session;
+final Input input;
+final Pipeline pipeline;
+
+private final EventLoopContext loop;
     private final Output output;
     private final Owner owner;
 
-    /** Bytes of replies and of requests that wait outside of the decoder, as the loop's memory knows them. */
-    private long countedBytes;
+    /** What is held outside of the decoder, as the loop's memory knows it. */
+private long countedBytes;
+
+/** The part of that which trimming does not free. Other threads may read an old value. */
+private long heldBytes;
+
+/** An estimate of the tables that have grown with the longest pipeline since the last trimming. */
+private long tableBytes;
+
+private int decoderBytes;
 
     private boolean isReleased;
 
@@ -56,20 +68,40 @@ final class ClientBuffers {
     }
 
     void everySecond(long nowMillis) {
-        count();
-        if (output.isSlowSubscriber(nowMillis)) {
-            closeOverLimit();
-        }
         long idleMillis = nowMillis - session.activeMillis();
+if (idleMillis >= IDLE_MILLIS || !loop.admission.allowsSpareBuffers()) {
+trim();
+}
+count();
+if (output.isSlowSubscriber(nowMillis)) {
+closeOverLimit();
+}
         if (owner.isServing() && pipeline.isFree() && pipeline.holdsNothing() && idleMillis >= IDLE_MILLIS) {
             idle(idleMillis);
         }
     }
 
-    /** Gives back memory that an idle connection does not need, and ends one that is idle for longer than it may. */
-    private void idle(long idleMillis) {
-        input.decoder.trim();
-        pipeline.trim();
+    /** So much work has been under way at once. */
+void grewFor(long workBytes) {
+tableBytes = Math.clamp(workBytes, tableBytes, TABLE_BYTES_MAX);
+}
+
+/** Frees the buffers that are kept only for later requests. Not while a request runs. */
+void trim() {
+input.trim();
+output.trim();
+if (pipeline.isResting()) {
+pipeline.trim();
+tableBytes = 0;
+}
+}
+
+long heldBytes() {
+return heldBytes;
+}
+
+/** Ends a connection that is idle for longer than it may. */
+private void idle(long idleMillis) {
         long limit = loop.limits.idleMillis();
         if (limit > 0
                 && idleMillis > limit
@@ -95,14 +127,15 @@ final class ClientBuffers {
         if (isReleased) {
             return;
         }
-        long bytes = output.count() + pipeline.requestBytes() + session.transactionBytes();
-        long grown = bytes - countedBytes;
-        if (grown == 0) {
-            return;
-        }
-        loop.memory.add(grown);
-        countedBytes = bytes;
-        if (grown > 0
+        long held = output.count() - output.sharedBytes() + pipeline.requestBytes() + session.keptBytes() + input.undecodedBytes();
+long bytes = held + tableBytes + pipeline.spareBytes() + output.spareBytes();
+// The decoder asks before it grows for one request, but not for many requests behind one that waits.
+boolean hasGrown = held > heldBytes || (input.decoder.capacityBytes() > decoderBytes && !pipeline.isFree());
+decoderBytes = pipeline.isFree() ? 0 : input.decoder.capacityBytes();
+heldBytes = held;
+loop.memory.add(bytes - countedBytes);
+countedBytes = bytes;
+if (hasGrown
                 && !loop.clientMemory.budget().hasRoomFor(0)
                 && !loop.clientMemory.hasLargestGiveWay(
                         session, session.connection().heldBytes())) {
@@ -115,9 +148,10 @@ final class ClientBuffers {
         if (!owner.isServing()) {
             return;
         }
-        if (input.bufferedBytes() > output.countedBytes()) {
-            input.decoder.refuse(error);
-            if (!input.isFarBehind()) {
+        int buffered = input.bufferedBytes();
+if (buffered > output.countedBytes()) {
+input.decoder.refuse(error);
+if (!input.isFarBehind() && (input.bufferedBytes() < buffered || (pipeline.isFree() && buffered > heldBytes))) {
                 return;
             }
         }
@@ -137,5 +171,6 @@ final class ClientBuffers {
         isReleased = true;
         loop.memory.add(-countedBytes);
         countedBytes = 0;
+heldBytes = 0;
     }
 }

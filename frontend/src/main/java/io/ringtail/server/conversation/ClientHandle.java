@@ -24,6 +24,8 @@ final class ClientHandle implements Connection {
 
         void answeredByPush();
 
+void answerOn();
+
         void dismiss();
     }
 
@@ -33,6 +35,7 @@ final class ClientHandle implements Connection {
     final Output output;
     final ClientBuffers buffers;
     final Pacer pacer;
+final Intake intake;
 
     private final EventLoopContext loop;
     private final Wire wire;
@@ -48,18 +51,32 @@ final class ClientHandle implements Connection {
         long id = loop.services.sessions().nextId();
         session = new Session(id, this, wire.peer(), wire.local(), System.currentTimeMillis());
         session.loopIndex(loop.turns.post.index());
-        input = new Input(loop, session);
+        input = new Input(loop, wire, session);
         pipeline = loop.pipelines.open(target, session);
         pipeline.poolReplies(wire.allocator());
         output = new Output(loop, wire, session, pipeline);
         buffers = new ClientBuffers(loop, session, input, pipeline, output, target);
         pacer = new Pacer(loop.turns, session, input, pipeline);
-    }
+intake = new Intake(loop, wire, buffers, this::admitted);
+}
+
+private void admitted() {
+try {
+if (wire.isOpen()) {
+// Also behind a blocked command, so that the end of the connection is seen.
+wire.reads(true);
+target.answerOn();
+}
+} catch (RuntimeException | OutOfMemoryError e) {
+target.failed(e);
+}
+}
 
     /** Makes the client known to the server. On the event loop, as is {@link #closed}. */
     void opened() {
         loop.services.sessions().add(session);
-        loop.turns.everySecond(this, buffers::everySecond);
+        loop.turns.everySecond(this, intake::everySecond);
+loop.admission.addConnections(1);
     }
 
     void closed() {
@@ -69,6 +86,15 @@ final class ClientHandle implements Connection {
         loop.services.sessions().remove(session);
         loop.turns.forget(this);
         input.decoder.release();
+loop.admission.addConnections(-1);
+intake.close();
+}
+
+/** No command of the client runs any more. */
+void released() {
+session.endTransaction();
+loop.services.messaging().forget(session);
+loop.services.security().logins().end(session);
     }
 
     private void onLoop(Runnable step) {
@@ -198,6 +224,6 @@ final class ClientHandle implements Connection {
 
     @Override
     public long heldBytes() {
-        return outputBytes() + input.bufferedBytes() + session.transactionBytes();
+        return buffers.heldBytes() + input.bufferedBytes();
     }
 }

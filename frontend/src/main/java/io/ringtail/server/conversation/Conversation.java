@@ -32,17 +32,6 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     /** Replies of one connection in one turn; requests beyond wait for the next turn. */
     private static final int TURN_REPLY_BYTES = 1 << 20;
 
-    private enum Stage {
-        SERVING,
-        /** No more requests are run, and one may still be running. */
-        DISMISSED,
-        /** No more requests are run: the connection ends when its replies are sent. */
-        ENDING,
-        /** The same after a protocol error, which the client may read only when it has sent all it wanted to. */
-        LINGERING,
-        CLOSED
-    }
-
     private final EventLoopContext loop;
     private final Wire wire;
     private final ClientHandle handle;
@@ -51,9 +40,10 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     private final Pipeline pipeline;
     private final Output output;
     private final ClientBuffers buffers;
+private final Intake intake;
     private final Runnable serveFromBacklog = this::serveFromBacklog;
 
-    private Stage stage = Stage.SERVING;
+    private ConnectionStage stage = ConnectionStage.SERVING;
     private boolean isAtTurnEnd;
     private boolean sendsAtTurnEnd;
     private boolean hasMoreToServe;
@@ -75,6 +65,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         pipeline = handle.pipeline;
         output = handle.output;
         buffers = handle.buffers;
+intake = handle.intake;
         session.authenticated(authenticated);
     }
 
@@ -82,39 +73,40 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         return session;
     }
 
-    /** The client is there. */
     public void opened() {
         handle.opened();
     }
 
-    /** The client is gone. */
     public void closed() {
-        stage = Stage.CLOSED;
+        stage = ConnectionStage.CLOSED;
         handle.closed();
     }
 
     @Override
     public void released() {
-        session.endTransaction();
-        loop.services.messaging().forget(session);
-        loop.services.security().logins().end(session);
+        handle.released();
     }
 
     private boolean takesRequests() {
-        return stage == Stage.SERVING && pipeline.isFree();
+        return stage == ConnectionStage.SERVING && pipeline.isFree();
     }
 
     @Override
     public boolean isServing() {
-        return stage == Stage.SERVING;
+        return stage == ConnectionStage.SERVING;
     }
 
     // ---- in
 
-    /** Takes bytes that the client has sent, and releases the buffer. */
+    /** The most bytes that the next read should bring. */
+public int readBytes() {
+return intake.readBytes();
+}
+
+/** Takes bytes that the client has sent, and releases the buffer. */
     public void received(ByteBuf in) {
         try {
-            if (stage != Stage.SERVING) {
+            if (stage != ConnectionStage.SERVING) {
                 return;
             }
             loop.turns.beginTurn();
@@ -127,7 +119,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             in.release();
         }
         buffers.count();
-        if (takesRequests() && input.bufferedBytes() <= Arrivals.BYTES_MAX) {
+        if (takesRequests() && intake.mayGather()) {
             loop.turns.arrivals.add(this);
         } else {
             loop.turns.arrivals.serveAll();
@@ -153,17 +145,20 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         if (wire.isOpen()) {
             serveReceived();
         }
-        return stage == Stage.CLOSED ? 0 : pipeline.turnBytes();
+        return stage == ConnectionStage.CLOSED ? 0 : pipeline.turnBytes();
     }
 
     private void serveReceived() {
-        if (!takesRequests() || isInBacklog) {
+        if (!intake.tryPass()) {
+hasMoreToServe = true;
+} else if (!takesRequests() || isInBacklog) {
+intake.charge();
             if (input.isFarBehind()) {
                 wire.reads(false);
             }
         } else if (mayAnswer()) {
             serve();
-            if (input.bufferedBytes() > 0 && input.awaitMemory(() -> stage == Stage.CLOSED, this::readAgain)) {
+            if (input.bufferedBytes() > 0 && input.awaitMemory(() -> stage == ConnectionStage.CLOSED, this::readAgain)) {
                 wire.reads(false);
             }
         } else {
@@ -188,6 +183,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         } finally {
             loop.dispatcher.section().close();
         }
+intake.charge();
     }
 
     /** Returns whether requests may be left that could run at once. */
@@ -214,7 +210,8 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     }
 
     private void run(Request request) {
-        String refusal = request.refusal();
+        intake.runs();
+String refusal = request.refusal();
         if (refusal != null) {
             pipeline.replies().refuseRequest(refusal);
         } else if (!handle.pacer.holdsBack(request)) {
@@ -230,7 +227,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         if (isPostponed || state == Wait.FOR_WORKER) {
             wire.reads(false);
         } else if (state == JobState.ANSWERED) {
-            stage = stage == Stage.SERVING && session.isClosing() ? Stage.ENDING : stage;
+            stage = stage == ConnectionStage.SERVING && session.isClosing() ? ConnectionStage.ENDING : stage;
             loop.blockedClients.makeOffers();
         }
     }
@@ -259,7 +256,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     public void blocked() {
         if (hasInputEnded) {
             pipeline.unblock(false);
-        } else if (stage == Stage.DISMISSED) {
+        } else if (stage == ConnectionStage.DISMISSED) {
             pipeline.dismiss();
         }
     }
@@ -277,7 +274,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             end();
         } else {
             pipeline.replies().refuseInput("ERR Protocol error: " + error.getMessage());
-            stage = Stage.LINGERING;
+            stage = ConnectionStage.LINGERING;
         }
     }
 
@@ -287,7 +284,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         hasInputEnded = true;
         // It may be gone, and must take no element with it.
         pipeline.unblock(false);
-        if (stage == Stage.LINGERING) {
+        if (stage == ConnectionStage.LINGERING) {
             wire.close();
         } else {
             joinTurn();
@@ -329,7 +326,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     public void endTurn(@Nullable HeldTurn turn) {
         isAtTurnEnd = false;
         hasPushedAnswer = false;
-        if (stage == Stage.CLOSED || pipeline.state() == JobState.Stage.ON_WORKER) {
+        if (stage == ConnectionStage.CLOSED || pipeline.state() == JobState.Stage.ON_WORKER) {
             if (output.pushedBytes() > output.limitBytes()) {
                 wire.close();
             }
@@ -339,10 +336,10 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             return;
         }
         output.endTurn(turn);
-        if (stage == Stage.SERVING && hasInputEnded && pipeline.isFree() && !hasMoreToServe) {
-            stage = Stage.ENDING;
+        if (stage == ConnectionStage.SERVING && hasInputEnded && pipeline.isFree() && !hasMoreToServe) {
+            stage = ConnectionStage.ENDING;
         }
-        if (stage != Stage.SERVING) {
+        if (stage != ConnectionStage.SERVING) {
             closeWhenSent();
         } else {
             if (hasMoreToServe && !isInBacklog && mayAnswer()) {
@@ -354,10 +351,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             }
             watchReading();
         }
-        buffers.count();
-        if (loop.clientMemory.budget().isTight()) {
-            input.decoder.trim();
-        }
+        intake.sent();
     }
 
     @Override
@@ -371,22 +365,22 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     @Override
     public void sendReady() {
         sendsAtTurnEnd = false;
-        if (stage == Stage.CLOSED || !buffers.staysWithinLimits() || !wire.isOpen() || !output.sendReady()) {
+        if (stage == ConnectionStage.CLOSED || !buffers.staysWithinLimits() || !wire.isOpen() || !output.sendReady()) {
             return;
         }
-        buffers.count();
-        if (!wire.mayRead()) {
+        intake.sent();
+if (!wire.mayRead()) {
             wire.watchReading();
         }
-        if (stage != Stage.SERVING) {
+        if (stage != ConnectionStage.SERVING) {
             closeWhenSent();
         }
         readAgain();
     }
 
     private void closeWhenSent() {
-        if (pipeline.holdsNothing() && (stage != Stage.DISMISSED || pipeline.isFree())) {
-            wire.closeWhenSent(stage == Stage.LINGERING && !hasInputEnded);
+        if (pipeline.holdsNothing() && (stage != ConnectionStage.DISMISSED || pipeline.isFree())) {
+            wire.closeWhenSent(stage == ConnectionStage.LINGERING && !hasInputEnded);
         }
     }
 
@@ -419,8 +413,10 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     }
 
     /** Replies can be sent again, or are kept. */
-    public void answerOn() {
+    @Override
+public void answerOn() {
         buffers.count();
+intake.charge();
         if (!isStalled) {
             if (hasMoreToServe && mayAnswer()) {
                 serveMore();
@@ -440,7 +436,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         if (takesRequests()
                 && !isStalled
                 && !(hasMoreToServe && input.isFarBehind() && mayAnswer())
-                && !input.awaitsMemory()
+                && !intake.isWaiting()
                 && !pipeline.replies().holdsMany()
                 && !hasInputEnded
                 && wire.mayRead()) {
@@ -450,7 +446,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     @Override
     public boolean stall() {
-        if (isStalled || stage == Stage.CLOSED) {
+        if (isStalled || stage == ConnectionStage.CLOSED) {
             return false;
         }
         isStalled = true;
@@ -471,8 +467,8 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     @Override
     public void dismiss() {
-        if (stage == Stage.SERVING) {
-            stage = Stage.DISMISSED;
+        if (stage == ConnectionStage.SERVING) {
+            stage = ConnectionStage.DISMISSED;
             pipeline.dismiss();
             joinTurn();
         }
@@ -480,7 +476,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     @Override
     public void end() {
-        stage = stage == Stage.CLOSED ? stage : Stage.ENDING;
+        stage = stage == ConnectionStage.CLOSED ? stage : ConnectionStage.ENDING;
         wire.close();
     }
 

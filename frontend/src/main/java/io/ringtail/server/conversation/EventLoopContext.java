@@ -5,6 +5,7 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.memory.MemoryShare;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.wiring.ClientMemory;
 import io.ringtail.server.job.wiring.OwnCommands;
@@ -27,6 +28,7 @@ public final class EventLoopContext {
     final MemoryShare memory;
 
     final LoopTurns turns;
+final AdmissionControl admission;
     final Dispatcher dispatcher;
     final Pipelines pipelines;
     final BlockedClients blockedClients;
@@ -49,6 +51,7 @@ public final class EventLoopContext {
                         services, turns, loop, execution, data.links(), blockedClients, workers, clientMemory),
                 dispatcher);
         memory = new MemoryShare(clientMemory.budget());
+admission = new AdmissionControl(turns, clientMemory.budget(), services.configuration().integer(Settings.IO_THREADS), () -> services.pause().endMillis() > System.currentTimeMillis());
     }
 
     /** Any thread may ask. */

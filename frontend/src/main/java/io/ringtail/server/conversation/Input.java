@@ -26,13 +26,15 @@ final class Input implements BufferMemory {
     final RequestDecoder decoder = new RequestDecoder(ProtocolLimits.UNAUTHENTICATED, this);
 
     private final EventLoopContext loop;
-    private final Session session;
+    private final Wire wire;
+private final Session session;
     private final Request request = new Request();
     private boolean hasAuthenticatedLimits;
     private boolean awaitsMemory;
 
-    Input(EventLoopContext loop, Session session) {
-        this.loop = loop;
+    Input(EventLoopContext loop, Wire wire, Session session) {
+this.loop = loop;
+this.wire = wire;
         this.session = session;
     }
 
@@ -64,7 +66,17 @@ final class Input implements BufferMemory {
         return decoder.bufferedBytes();
     }
 
-    boolean isFarBehind() {
+    /** Bytes that have been read, and have not reached the decoder. */
+int undecodedBytes() {
+return wire.undecodedBytes();
+}
+
+/** Frees the room that the buffered bytes do not need. */
+void trim() {
+decoder.trim(request);
+}
+
+boolean isFarBehind() {
         return bufferedBytes() > BEHIND_BYTES_MAX;
     }
 

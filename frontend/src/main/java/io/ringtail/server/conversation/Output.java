@@ -112,7 +112,16 @@ final class Output {
         return pushed.bytes();
     }
 
-    private ByteBuf takePushed() {
+    /** A few messages wait for a later turn. All their receivers share one copy meanwhile. */
+long sharedBytes() {
+return Math.min(pushed.bytes(), loop.turns.pushScratch.length);
+}
+
+long spareBytes() {
+return pushed.placesBytes();
+}
+
+private ByteBuf takePushed() {
         return pushed.take(wire.allocator(), loop.turns.pushScratch);
     }
 
@@ -134,7 +143,11 @@ final class Output {
         return session.isSubscribed() && pushed.isSlowFor(loop.limits.ofSubscribers(), countedBytes, nowMillis);
     }
 
-    void drop() {
+    void trim() {
+pushed.trim();
+}
+
+void drop() {
         pushed.drop();
         countedBytes = 0;
     }

@@ -54,6 +54,14 @@ final class PushedMessages {
         return out.writeBytes(scratch, 0, size);
     }
 
+    long placesBytes() {
+        return (long) Integer.BYTES * messages.length;
+    }
+
+    void trim() {
+        messages = count == 0 ? NONE : messages;
+    }
+
     void drop() {
         Arrays.fill(messages, 0, count, null);
         messages = messages.length > KEPT_COUNT ? NONE : messages;

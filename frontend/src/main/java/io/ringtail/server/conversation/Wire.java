@@ -29,6 +29,11 @@ public interface Wire {
     /** Bytes that are written and not sent. */
     long pendingBytes();
 
+    /** Bytes that are read and not passed on: the beginning of a TLS record. */
+    default int undecodedBytes() {
+        return 0;
+    }
+
     /** Starts or stops passing on what the client sends. */
     void reads(boolean reads);
 

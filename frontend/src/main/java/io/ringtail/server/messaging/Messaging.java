@@ -1,6 +1,7 @@
 package io.ringtail.server.messaging;
 
 import io.netty.channel.EventLoop;
+import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
@@ -31,6 +32,7 @@ public final class Messaging {
     /** What each table may take of the heap: subscriptions, tracked keys, deadlines. */
     static final long TABLE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 12;
 
+    final MemoryBudget budget;
     final Audiences audiences = new Audiences(2 * TABLE_BYTES_MAX);
     final List<PostOffice> offices = new CopyOnWriteArrayList<>();
     final AtomicLong backlogBytes = new AtomicLong();
@@ -50,7 +52,8 @@ public final class Messaging {
     private volatile @Nullable KeyChanges changes;
     private volatile @Nullable ExpiryEvents expiries;
 
-    public Messaging(Configuration configuration, Sessions sessions) {
+    public Messaging(Configuration configuration, Sessions sessions, MemoryBudget budget) {
+        this.budget = budget;
         this.sessions = sessions;
         tracking = new Tracking(this, sessions);
         configuration.whenChanged(
@@ -143,10 +146,19 @@ public final class Messaging {
 
     /** Throws unless these can be listened to as well. */
     public void checkRoom(Collection<Topic> topics) {
-        if (subscribedBytes.get() + topics.stream().mapToLong(Topic::heapBytes).sum() > TABLE_BYTES_MAX) {
+        long bytes = topics.stream().mapToLong(Topic::heapBytes).sum();
+        if (subscribedBytes.get() + bytes > TABLE_BYTES_MAX) {
             throw new CommandException("OOM the subscriptions of this node's clients may take " + TABLE_BYTES_MAX
                     + " bytes (see memory-limit)");
         }
+        if (!hasRoomFor(bytes)) {
+            throw new CommandException(budget.refusal(bytes));
+        }
+    }
+
+    /** Subscriptions and tracked keys leave some of the budget to new connections. */
+    boolean hasRoomFor(long bytes) {
+        return budget.hasLastingRoomFor(bytes + budget.limitBytes() / 32);
     }
 
     public void subscribe(Session client, Topic topic) {
@@ -173,6 +185,7 @@ public final class Messaging {
 
     void listen(Topic topic, int delta) {
         subscribedBytes.addAndGet((long) delta * topic.heapBytes());
+        budget.addLasting((long) delta * topic.heapBytes());
         audiences.addHere(topic, delta);
         if (others != null) {
             changes().followAudiences();

@@ -108,7 +108,7 @@ public final class Tracking {
         Set<Long> ids = readers.computeIfAbsent(key, _ -> new HashSet<>(2));
         if (ids.add(tracker.session.id())) {
             itemCount++;
-            bytes += READER_BYTES + (ids.size() == 1 ? KEY_BYTES + key.length() : 0);
+            count(READER_BYTES + (ids.size() == 1 ? KEY_BYTES + key.length() : 0));
             shrink();
         }
     }
@@ -118,8 +118,15 @@ public final class Tracking {
         shrink();
     }
 
+    private void count(long added) {
+        bytes += added;
+        messaging.budget.addLasting(added);
+    }
+
     private void shrink() {
-        while (readers.size() > keysMax || bytes > Messaging.TABLE_BYTES_MAX) {
+        while (readers.size() > keysMax
+                || bytes > Messaging.TABLE_BYTES_MAX
+                || (!readers.isEmpty() && !messaging.hasRoomFor(0))) {
             tellReaders(readers.firstEntry().getKey(), null);
         }
     }
@@ -176,14 +183,14 @@ public final class Tracking {
             }
             rest.remove();
             itemCount--;
-            bytes -= READER_BYTES;
+            count(-READER_BYTES);
             if (tracker != null && tracker.mode != Tracker.Mode.BCAST) {
                 send(tracker, List.of(key));
             }
         }
         if (ids.isEmpty()) {
             readers.remove(key);
-            bytes -= KEY_BYTES + key.length();
+            count(-KEY_BYTES - key.length());
         }
     }
 
@@ -198,7 +205,7 @@ public final class Tracking {
 
     private void forgetKeys() {
         readers = new LinkedHashMap<>();
-        bytes = 0;
+        count(-bytes);
         itemCount = 0;
     }
 

@@ -267,7 +267,8 @@ public final class Listener {
             refuse(channel, PROTECTED);
             return;
         }
-        if (!sessions.tryEnter(services.configuration().integer(Settings.MAXCLIENTS))) {
+        if (!ConnectionCost.tryCount(channel, services.data().memory())
+                || !sessions.tryEnter(services.configuration().integer(Settings.MAXCLIENTS))) {
             refuse(channel, TOO_MANY);
             return;
         }
@@ -301,12 +302,8 @@ public final class Listener {
         if (context == null) {
             throw new IllegalStateException("a connection on an unknown event loop");
         }
-        if (channel.pipeline().get(TlsGate.class) == null) {
-            // TLS may keep what was read until a record is whole, so it cannot share the loop's buffer.
-            channel.config().setRecvByteBufAllocator(context.receiveBuffer);
-        }
-        HalfClosure.allow(channel);
         SocketWire handler = new SocketWire(context, channel, authenticated, socketPath);
+        HalfClosure.allow(channel);
         channel.pipeline().addLast(handler);
         return handler.session();
     }

@@ -40,7 +40,10 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
     /** Both ends of a connection by the Unix socket, as Redis names them; null for TCP. */
     private final @Nullable String unixAddress;
 
-    private boolean wasActive;
+    /** Null without TLS. */
+private final @Nullable TlsRecords records;
+
+private boolean wasActive;
 
     /** @param socketPath of the Unix socket by which the client has come; null for TCP */
     SocketWire(EventLoopContext context, Channel channel, boolean authenticated, @Nullable String socketPath) {
@@ -52,6 +55,11 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
         logins = context.services.security().logins();
         conversation = new Conversation(context, this, authenticated);
         reading = new ReadingWatch(channel, conversation::answerOn);
+channel.config().setRecvByteBufAllocator(context.receiveBuffer.limitedTo(conversation::readBytes));
+records = isPlain ? null : new TlsRecords(() -> conversation.received(Unpooled.EMPTY_BUFFER));
+if (records != null) {
+channel.pipeline().addFirst(records);
+}
     }
 
     Session session() {
@@ -164,7 +172,12 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
     }
 
     @Override
-    public void reads(boolean reads) {
+    public int undecodedBytes() {
+return records == null ? 0 : records.heldBytes();
+}
+
+@Override
+public void reads(boolean reads) {
         if (channel.config().isAutoRead() != reads && channel.isActive()) {
             channel.config().setAutoRead(reads);
         }

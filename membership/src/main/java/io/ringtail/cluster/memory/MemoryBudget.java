@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The largest value is three fifths of the budget: one that is written or read leaves room for what others ask for.
  */
 public final class MemoryBudget {
-    /** Classes, connections, tables' indexes and what else is always there. */
+    /** Classes, tables' indexes and what else is always there. */
     private static final long PROGRAM_BYTES = 32L << 20;
 
     private static final long MIN_BYTES = 16L << 20;
@@ -33,6 +33,7 @@ public final class MemoryBudget {
     public static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE / 2);
 
     private final AtomicLong occupied = new AtomicLong();
+    private final AtomicLong lasting = new AtomicLong();
     private final long limitBytes;
 
     /** A budget of so many bytes. */
@@ -81,6 +82,27 @@ public final class MemoryBudget {
      */
     public void add(long bytes) {
         long ignored = occupied.addAndGet(bytes);
+    }
+
+    /** As {@link #add}, for what no waiting frees: connections themselves, subscriptions and tracked keys. */
+    public void addLasting(long bytes) {
+        long ignored = lasting.addAndGet(bytes);
+        add(bytes);
+    }
+
+    /** Whether so many lasting bytes more would leave an eighth of the budget to requests and replies. */
+    public boolean hasLastingRoomFor(long bytes) {
+        return workingBytes() - bytes >= limitBytes / 8;
+    }
+
+    /** What the lasting bytes leave to requests and replies. */
+    public long workingBytes() {
+        return limitBytes - lasting.get();
+    }
+
+    /** Whether three quarters of the {@link #workingBytes} are free. */
+    public boolean isAmple() {
+        return hasRoomFor(workingBytes() / 4 * 3);
     }
 
     /** Why something was refused, in words fit for a client. */

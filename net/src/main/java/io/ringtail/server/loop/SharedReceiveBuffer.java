@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -30,13 +32,25 @@ public final class SharedReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllo
         return newHandle(() -> this);
     }
 
+    /** For a connection that says before each read how many bytes it takes. */
+    public RecvByteBufAllocator limitedTo(IntSupplier readBytes) {
+        return () -> newHandle(() -> this, readBytes);
+    }
+
     /** For a connection that reads into the buffer of the loop that it is on at the time. */
     @SuppressWarnings("deprecation")
     public Handle newHandle(Supplier<SharedReceiveBuffer> current) {
+        return newHandle(current, () -> SIZE);
+    }
+
+    @SuppressWarnings("deprecation")
+    private Handle newHandle(Supplier<SharedReceiveBuffer> current, IntSupplier readBytes) {
         return new MaxMessageHandle() {
             @Override
             public ByteBuf allocate(ByteBufAllocator allocator) {
-                return current.get().take(allocator);
+                int size = readBytes.getAsInt();
+                ByteBuf whole = current.get().take(allocator);
+                return size >= SIZE ? whole : whole.slice(0, size).clear();
             }
 
             @Override

@@ -249,7 +249,12 @@ public final class ClientReplies implements HeldReply.Owner {
         return heldBytes;
     }
 
-    /** Nobody is there to be sent them. */
+    void trim() {
+writer.trim();
+spare = null;
+}
+
+/** Nobody is there to be sent them. */
     void drop() {
         held.forEach(HeldReply::drop);
         held.clear();

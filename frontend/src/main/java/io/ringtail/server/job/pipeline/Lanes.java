@@ -56,7 +56,7 @@ final class Lanes {
     private final JobLoop loop;
     private final ClientState client;
     private final Listener listener;
-    private final IntObjectHashMap<Lane> bySlot = new IntObjectHashMap<>(2);
+    private IntObjectHashMap<Lane> bySlot = new IntObjectHashMap<>(2);
     private int jobCount;
     /** Of jobs that may touch other slots than that of their lane. */
     private int wideCount;
@@ -78,7 +78,14 @@ final class Lanes {
         return bytes;
     }
 
-    boolean mayWrite(int slot) {
+    /** The map never shrinks by itself. */
+void trim() {
+if (bySlot.isEmpty()) {
+bySlot = new IntObjectHashMap<>(2);
+}
+}
+
+boolean mayWrite(int slot) {
         return wideCount > 0 || bySlot.containsKey(slot);
     }
 

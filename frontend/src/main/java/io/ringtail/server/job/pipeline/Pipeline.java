@@ -462,9 +462,33 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         return replies.holdsNothing() && !replies.hasGapsInTurn();
     }
 
-    /** Gives back memory that an idle client does not need. */
-    public void trim() {
-        writer.trim();
+    /** Whether only the client, or an element that it waits for, can bring more work. */
+public boolean isResting() {
+return (isFree() || blocked != null) && holdsNothing();
+}
+
+/** Lets go of the last request. Only while it {@linkplain #isResting rests}, as is {@link #trim}. */
+public void forgetAnswered() {
+if (head != null && isFree()) {
+head.forget();
+}
+client.forgetSettled();
+}
+
+/** Of the buffers that it keeps for later jobs. */
+public long spareBytes() {
+return state() == Stage.ON_WORKER ? 0 : writer.uncountedBytes() + client.fetched.spareBytes();
+}
+
+/** Gives back memory that an idle client does not need. */
+public void trim() {
+if (isFree()) {
+head = null;
+client.runsNothing();
+}
+replies.trim();
+lanes.trim();
+client.trim();
     }
 
     // ---- the end

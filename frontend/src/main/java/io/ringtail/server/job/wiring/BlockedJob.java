@@ -52,7 +52,10 @@ final class BlockedJob implements Delegates.Blocked {
     /** Each key is a place in a line. */
     private static final int KEYS_MAX = 1 << 14;
 
-    private record Offer(int source, Consumer<Boolean> told) {}
+    /** About what such a place takes, beside the copies of the key's name. */
+private static final int PLACE_BYTES = 700;
+
+private record Offer(int source, Consumer<Boolean> told) {}
 
     /** What the blocked jobs of one event loop share. */
     record Context(
@@ -108,7 +111,8 @@ final class BlockedJob implements Delegates.Blocked {
 
     /** @param isTried whether the command has just found nothing. Nothing is answered from within this call */
     void begin(boolean isTried) {
-        long millis = taking.timeoutMillis(request);
+        client.awaits(IntStream.of(sources).limit(KEYS_MAX).mapToLong(key -> PLACE_BYTES + 2L * request.size(key)).sum());
+long millis = taking.timeoutMillis(request);
         if (millis > 0) {
             timer = context.loop.schedule(() -> unblock(false), millis, TimeUnit.MILLISECONDS);
         }

@@ -1,0 +1,97 @@
+package io.ringtail.server.conversation;
+
+import io.ringtail.server.loop.SharedReceiveBuffer;
+
+/**
+ * One connection's place in the {@link AdmissionControl}: whether it may run requests, and how much it may read.
+ * Confined to the event loop.
+ *
+ * <p>Invariant: a connection begins to wait only while it holds little. A connection with more goes on, because only
+ * the end of its request or transaction frees that memory. While the window is closed it reads hardly beyond that end.
+ */
+final class AdmissionTicket {
+    /** What a connection reads to learn that it has requests. A prime, so that it seldom ends where a request does. */
+    private static final int PEEK_BYTES = 509;
+
+    private static final int SHORT_BYTES = 192;
+
+    /** An admitted connection reads freely for so long. Then it has to wait again, if others do. */
+    private static final int LEASE_PERIODS = 2;
+
+    /** The least charge of a leased connection, which may not have read its requests yet. */
+    private static final int LEASE_BYTES = 2 * SharedReceiveBuffer.SIZE;
+
+    private final AdmissionControl control;
+    private final Runnable resume;
+
+    private AdmissionWindow window;
+    private long chargedBytes;
+    private long chargedPeriod;
+
+    /** Exclusive. */
+    private long leaseEndPeriod;
+
+    private boolean isWaiting;
+
+    /** @param resume is run when a wait has ended */
+    AdmissionTicket(AdmissionControl control, Runnable resume) {
+        this.control = control;
+        this.resume = resume;
+        window = control.ofShort;
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    boolean isLeased() {
+        return window.period() < leaseEndPeriod;
+    }
+
+    boolean readsFreely() {
+        return isLeased() || control.isOpen(control.ofLong);
+    }
+
+    /** The size of the next read of a connection that does not {@linkplain #readsFreely read freely}. */
+    static int readBytes(long begunBytes, int missingBytes) {
+        return PEEK_BYTES + (begunBytes <= PEEK_BYTES ? 0 : Math.min(missingBytes, SharedReceiveBuffer.SIZE));
+    }
+
+    /** Returns false if the connection has to wait with the requests that it has begun to read. */
+    boolean tryPass(long begunBytes) {
+        if (isLeased()) {
+            return true;
+        }
+        AdmissionWindow wanted = begunBytes <= SHORT_BYTES ? control.ofShort : control.ofLong;
+        if (wanted != window) {
+            window.charge(chargedPeriod, -chargedBytes);
+            wanted.charge(chargedPeriod, chargedBytes);
+            window = wanted;
+        }
+        if (begunBytes > 2 * PEEK_BYTES || control.isOpen(window)) {
+            return true;
+        }
+        if (!isWaiting) {
+            isWaiting = true;
+            control.await(window, () -> admitted(begunBytes >= PEEK_BYTES));
+        }
+        return false;
+    }
+
+    private void admitted(boolean hasMoreToRead) {
+        isWaiting = false;
+        leaseEndPeriod = hasMoreToRead ? window.period() + LEASE_PERIODS : 0;
+        resume.run();
+    }
+
+    /** Replaces the connection's charge. 0 says that its work has ended. */
+    void charge(long bytes, boolean waitsForNode) {
+        control.followClock();
+        window.charge(chargedPeriod, -chargedBytes);
+        leaseEndPeriod = bytes == 0 ? 0 : leaseEndPeriod;
+        chargedBytes = isLeased() ? Math.max(bytes, LEASE_BYTES) : bytes;
+        chargedPeriod = waitsForNode ? AdmissionWindow.PINNED : window.period();
+        window.charge(chargedPeriod, chargedBytes);
+        control.maybeAdmit();
+    }
+}
