@@ -10,6 +10,7 @@ import io.ringtail.server.config.DataDirectory;
 import io.ringtail.server.config.FileDescriptors;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.data.ClusterDataSource;
+import io.ringtail.server.data.DeathReport;
 import io.ringtail.server.data.HostProcess;
 import io.ringtail.server.data.Readiness;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Made by {@link RingtailBuilder}. Safe for concurrent use.
  *
  * <p>All other threads of the node are started from this thread, and inherit that they are daemons and which group they
- * are in. So the node keeps no JVM alive.
+ * are in. So the node keeps no JVM alive, and the group hears when one of them dies.
  */
 final class EmbeddedNode implements HostProcess {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
@@ -45,6 +46,11 @@ final class EmbeddedNode implements HostProcess {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile @Nullable Server server;
     private volatile boolean isToStop;
+    private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+    // The first thread that has died, and why. They are two fields because there may be no memory for an object.
+    private volatile String deadName = "";
+    private volatile @Nullable Throwable deathCause;
 
     /** A node that serves. */
     record Running(int port, Server server, ClusterView cluster) {
@@ -58,7 +64,13 @@ final class EmbeddedNode implements HostProcess {
     private EmbeddedNode(Configuration configuration, DataFolder folder) {
         this.configuration = configuration;
         this.folder = folder;
-        ThreadGroup group = new ThreadGroup("ringtail-" + NUMBER.incrementAndGet());
+        DeathReport report = new DeathReport(this);
+        ThreadGroup group = new ThreadGroup("ringtail-" + NUMBER.incrementAndGet()) {
+            @Override
+            public void uncaughtException(Thread dead, Throwable cause) {
+                report.uncaughtException(dead, cause);
+            }
+        };
         // The node must not hold on to the inheritable thread locals of the program.
         thread = new Thread(group, this::run, group.getName(), 0, false);
         thread.setDaemon(true);
@@ -91,6 +103,11 @@ final class EmbeddedNode implements HostProcess {
 
     Running running() {
         return started.join();
+    }
+
+    /** Its callbacks run on no thread of the node, so they may close it. */
+    CompletableFuture<@Nullable Void> stopped() {
+        return stopped.whenCompleteAsync((_, _) -> awaitEnd());
     }
 
     /**
@@ -139,6 +156,9 @@ final class EmbeddedNode implements HostProcess {
         } catch (IOException | InterruptedException | RuntimeException | Error e) {
             failure.set(e);
         }
+        if (deathCause instanceof Throwable cause) {
+            failure.set(new IOException(deadName + " died, and the node has closed: " + cause, cause));
+        }
         try {
             folder.release();
             boolean ignored = Runtime.getRuntime().removeShutdownHook(atExit);
@@ -151,6 +171,8 @@ final class EmbeddedNode implements HostProcess {
         if (wrong != null && !started.completeExceptionally(wrong)) {
             LOG.error("the node in {} did not stop cleanly", folder.path(), wrong);
         }
+        boolean ignored =
+                wrong == null ? stopped.complete(null) : stopped.completeExceptionally(RingtailException.of(wrong));
     }
 
     /** Deletes the temporary folder of a node that the program has not closed. */
@@ -183,7 +205,9 @@ final class EmbeddedNode implements HostProcess {
             awaitReady(running, 1);
             opened.services().ready().set(true);
             started.complete(running);
-            opened.awaitStop();
+            if (!isToStop) {
+                opened.awaitStop();
+            }
         }
     }
 
@@ -214,6 +238,15 @@ final class EmbeddedNode implements HostProcess {
 
     @Override
     public void storeDied() {
+        requestStop();
+    }
+
+    @Override
+    public void threadDied(Thread dead, Throwable cause) {
+        if (deathCause == null) {
+            deadName = dead.getName();
+            deathCause = cause;
+        }
         requestStop();
     }
 

@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Ringtail node within this process: a durable key-value store that any Redis client can talk to.
@@ -102,6 +104,14 @@ public final class Ringtail implements AutoCloseable {
         return node.running().nodePort();
     }
 
+    /**
+     * Completes when the node has stopped and freed everything. A node stops by itself when one of its threads dies.
+     * Then the result is a {@link RingtailException} with the reason.
+     */
+    public CompletableFuture<@Nullable Void> onStop() {
+        return node.stopped();
+    }
+
     /** For tests that have a part of the node fail. */
     EmbeddedNode host() {
         return node;
@@ -140,7 +150,8 @@ public final class Ringtail implements AutoCloseable {
     /**
      * Stops the node: ends its connections and threads, and frees its ports, memory and files. Again without effect.
      *
-     * @throws RingtailException when not all data could be written; everything else is done all the same
+     * @throws RingtailException when not all data could be written, or a thread of the node had died; everything else
+     *     is done all the same
      */
     @Override
     public void close() {

@@ -9,6 +9,7 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.data.NodeFile;
 import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.search.NodeSearch;
 import io.ringtail.server.search.indexer.Indexer;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ final class SearchResources {
     }
 
     private static ThreadPoolExecutor pool(String name, int threads, BlockingQueue<Runnable> queue, int nice) {
-        ThreadFactory factory = Thread.ofPlatform().name(name + "-", 1).daemon().factory();
+        ThreadFactory factory = NodeThreads.factory(name);
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,
                 threads,

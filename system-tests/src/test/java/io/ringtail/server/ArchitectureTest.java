@@ -263,7 +263,7 @@ class ArchitectureTest {
                     List.of("protocol", "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring",
                             "cluster.topology", "cluster.transport", "server.command", "server.config",
                             "server.session", "server.tls")),
-            Map.entry("server.tls", List.of("server.config")),
+            Map.entry("server.tls", List.of("server.config", "server.loop")),
             Map.entry("server.config", List.of()),
             Map.entry("server.metrics", List.of()),
             Map.entry(

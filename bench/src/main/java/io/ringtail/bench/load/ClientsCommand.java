@@ -39,8 +39,14 @@ public final class ClientsCommand extends Subcommand {
 
     @Option(names = "--loads", paramLabel = "LOAD", split = ",", description = "set, get or multi:COMMANDSxBYTES")
     private List<String> loads = List.of(
-            "set:1x100", "set:16x1000", "get:16x1000", "set:100x1000", "get:100x1000", "multi:100x1000",
-            "set:1x100000", "get:1x100000");
+            "set:1x100",
+            "set:16x1000",
+            "get:16x1000",
+            "set:100x1000",
+            "get:100x1000",
+            "multi:100x1000",
+            "set:1x100000",
+            "get:1x100000");
 
     @Option(names = "--nodes", paramLabel = "COUNT", description = "the first has all clients and the control group")
     private int nodes = 1;
@@ -71,12 +77,16 @@ public final class ClientsCommand extends Subcommand {
         int tlsPort = FreePorts.one();
         try (TemporaryDirectory files = TemporaryDirectory.create("ringtail-bench-clients-");
                 MemoryGroup group = MemoryGroup.create(((long) limit << 20) + OVERHEAD_BYTES);
-                SystemUnderTest system = start(group, limit, encrypts ? TlsBenchCommand.options(files.path(), tlsPort) : List.of());
+                SystemUnderTest system =
+                        start(group, limit, encrypts ? TlsBenchCommand.options(files.path(), tlsPort) : List.of());
                 BlockingClient probe = system.servers().getFirst().connect();
                 Crowd crowd = new Crowd()) {
             ServerUnderTest node = system.servers().getFirst();
             SslContext tls = encrypts
-                    ? SslContextBuilder.forClient().trustManager(TlsBenchCommand.certificate(files.path(), tlsPort).toFile()).build()
+                    ? SslContextBuilder.forClient()
+                            .trustManager(TlsBenchCommand.certificate(files.path(), tlsPort)
+                                    .toFile())
+                            .build()
                     : null;
             try {
                 for (int i = 1; i < clients; i++) {
@@ -106,7 +116,8 @@ public final class ClientsCommand extends Subcommand {
     }
 
     /** Returns how many clients have failed. */
-    private int measure(ServerUnderTest node, BlockingClient probe, Crowd crowd, String load, int limit) throws IOException {
+    private int measure(ServerUnderTest node, BlockingClient probe, Crowd crowd, String load, int limit)
+            throws IOException {
         long startNanos = System.nanoTime();
         CompletableFuture<List<String>> ended = crowd.send(CrowdLoad.filling(load), 1)
                 .thenCompose(_ -> crowd.send(CrowdLoad.of(load), clients - 1))
@@ -126,7 +137,13 @@ public final class ClientsCommand extends Subcommand {
         if (!failures.isEmpty()) {
             progress(load + ": " + failures.getFirst());
         }
-        table.row(load, limit + "mb", (System.nanoTime() - startNanos) / 1e9, failures.size(), pingNanosMax / 1e6, megabytesMax);
+        table.row(
+                load,
+                limit + "mb",
+                (System.nanoTime() - startNanos) / 1e9,
+                failures.size(),
+                pingNanosMax / 1e6,
+                megabytesMax);
         return failures.size();
     }
 }

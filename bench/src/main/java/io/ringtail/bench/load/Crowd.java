@@ -71,10 +71,14 @@ final class Crowd implements Closeable {
             outcomes.add(outcome);
             loop.execute(() -> talker.begin(requests.duplicate(), replies.duplicate(), outcome));
         }
-        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new)).thenApply(_ -> {
-            requests.release();
-            return outcomes.stream().map(CompletableFuture::join).filter(failure -> !failure.isEmpty()).toList();
-        });
+        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> {
+                    requests.release();
+                    return outcomes.stream()
+                            .map(CompletableFuture::join)
+                            .filter(failure -> !failure.isEmpty())
+                            .toList();
+                });
     }
 
     @Override

@@ -28,9 +28,10 @@ record CrowdLoad(String requests, String replies) {
         return switch (parts.group(1)) {
             case "get" -> new CrowdLoad(requests.toString(), bulk(value).repeat(count));
             case "set" -> new CrowdLoad(requests.toString(), oks);
-            default -> new CrowdLoad(
-                    request("MULTI") + requests + request("EXEC"),
-                    "+OK\r\n" + "+QUEUED\r\n".repeat(count) + "*" + count + "\r\n" + oks);
+            default ->
+                new CrowdLoad(
+                        request("MULTI") + requests + request("EXEC"),
+                        "+OK\r\n" + "+QUEUED\r\n".repeat(count) + "*" + count + "\r\n" + oks);
         };
     }
 
@@ -40,7 +41,8 @@ record CrowdLoad(String requests, String replies) {
     }
 
     private static String request(String... words) {
-        return "*" + words.length + "\r\n" + Stream.of(words).map(CrowdLoad::bulk).collect(Collectors.joining());
+        return "*" + words.length + "\r\n"
+                + Stream.of(words).map(CrowdLoad::bulk).collect(Collectors.joining());
     }
 
     private static String bulk(String text) {

@@ -80,7 +80,12 @@ final class AdmissionControl {
         if (freeBytes <= 0 && periodsWithoutMemory < PATIENCE_PERIODS) {
             return false;
         }
-        long allowed = window.connectionCount() < fewConnections ? freeBytes / 3 : Math.min(WINDOW_BYTES, freeBytes / 4);
+        if (window == ofLong && turns.data.execution().isCongested()) {
+            return false;
+        }
+        // With more under way, a crowd's requests would outlive young collections and the timeouts of replicas.
+        boolean isCrowd = window.connectionCount() + window.line.size() >= fewConnections;
+        long allowed = isCrowd ? Math.min(WINDOW_BYTES, freeBytes / 16) : freeBytes / 3;
         return window.bytes() * shares < Math.max(WINDOW_BYTES_MIN, allowed);
     }
 
@@ -96,8 +101,7 @@ final class AdmissionControl {
             periodMillis = turns.turnMillis();
             ofShort.nextPeriod();
             ofLong.nextPeriod();
-            boolean isStuck = freeBytes(ofLong) <= 0
-                    && (freeBytes(ofShort) <= 0 || !isPaused.getAsBoolean());
+            boolean isStuck = freeBytes(ofLong) <= 0 && (freeBytes(ofShort) <= 0 || !isPaused.getAsBoolean());
             periodsWithoutMemory = isStuck ? periodsWithoutMemory + 1 : 0;
         }
     }

@@ -1,6 +1,7 @@
 package io.ringtail.server.conversation;
 
 import io.ringtail.server.job.pipeline.Pipeline;
+import io.ringtail.server.job.pipeline.PipelineBuffers;
 import io.ringtail.server.loop.RateLimitedLog;
 import io.ringtail.server.session.Session;
 import org.slf4j.LoggerFactory;
@@ -13,8 +14,8 @@ final class ClientBuffers {
 
     private static final long IDLE_MILLIS = 2000;
 
-/** What the small tables of a pipeline keep at most, however long the pipeline was. */
-private static final int TABLE_BYTES_MAX = 64 << 10;
+    /** What the small tables of a pipeline keep at most, however long the pipeline was. */
+    private static final int TABLE_BYTES_MAX = 64 << 10;
 
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LoggerFactory.getLogger(ClientBuffers.class));
 
@@ -28,23 +29,24 @@ private static final int TABLE_BYTES_MAX = 64 << 10;
     }
 
     final Session session;
-final Input input;
-final Pipeline pipeline;
+    final Input input;
+    final Pipeline pipeline;
 
-private final EventLoopContext loop;
+    private final EventLoopContext loop;
+    private final PipelineBuffers ofJobs;
     private final Output output;
     private final Owner owner;
 
     /** What is held outside of the decoder, as the loop's memory knows it. */
-private long countedBytes;
+    private long countedBytes;
 
-/** The part of that which trimming does not free. Other threads may read an old value. */
-private long heldBytes;
+    /** The part of that which trimming does not free. Other threads may read an old value. */
+    private long heldBytes;
 
-/** An estimate of the tables that have grown with the longest pipeline since the last trimming. */
-private long tableBytes;
+    /** An estimate of the tables that have grown with the longest pipeline since the last trimming. */
+    private long tableBytes;
 
-private int decoderBytes;
+    private int decoderBytes;
 
     private boolean isReleased;
 
@@ -55,6 +57,7 @@ private int decoderBytes;
         this.pipeline = pipeline;
         this.output = output;
         this.owner = owner;
+        ofJobs = new PipelineBuffers(pipeline);
     }
 
     /** Closes the connection and returns false if its replies are over the limit. */
@@ -69,39 +72,44 @@ private int decoderBytes;
 
     void everySecond(long nowMillis) {
         long idleMillis = nowMillis - session.activeMillis();
-if (idleMillis >= IDLE_MILLIS || !loop.admission.allowsSpareBuffers()) {
-trim();
-}
-count();
-if (output.isSlowSubscriber(nowMillis)) {
-closeOverLimit();
-}
+        if (idleMillis >= IDLE_MILLIS || !loop.admission.allowsSpareBuffers()) {
+            trim();
+        }
+        count();
+        if (output.isSlowSubscriber(nowMillis)) {
+            closeOverLimit();
+        }
         if (owner.isServing() && pipeline.isFree() && pipeline.holdsNothing() && idleMillis >= IDLE_MILLIS) {
             idle(idleMillis);
         }
     }
 
-    /** So much work has been under way at once. */
-void grewFor(long workBytes) {
-tableBytes = Math.clamp(workBytes, tableBytes, TABLE_BYTES_MAX);
-}
+    /** Lets go of work of this size. Returns false, and does nothing, if the work has not ended. */
+    boolean tryForget(long workBytes) {
+        if (!ofJobs.isResting()) {
+            return false;
+        }
+        tableBytes = Math.clamp(workBytes, tableBytes, TABLE_BYTES_MAX);
+        ofJobs.forgetAnswered();
+        return true;
+    }
 
-/** Frees the buffers that are kept only for later requests. Not while a request runs. */
-void trim() {
-input.trim();
-output.trim();
-if (pipeline.isResting()) {
-pipeline.trim();
-tableBytes = 0;
-}
-}
+    /** Frees the buffers that are kept only for later requests. Not while a request runs. */
+    void trim() {
+        input.trim();
+        output.trim();
+        if (ofJobs.isResting()) {
+            ofJobs.trim();
+            tableBytes = 0;
+        }
+    }
 
-long heldBytes() {
-return heldBytes;
-}
+    long heldBytes() {
+        return heldBytes;
+    }
 
-/** Ends a connection that is idle for longer than it may. */
-private void idle(long idleMillis) {
+    /** Ends a connection that is idle for longer than it may. */
+    private void idle(long idleMillis) {
         long limit = loop.limits.idleMillis();
         if (limit > 0
                 && idleMillis > limit
@@ -127,15 +135,19 @@ private void idle(long idleMillis) {
         if (isReleased) {
             return;
         }
-        long held = output.count() - output.sharedBytes() + pipeline.requestBytes() + session.keptBytes() + input.undecodedBytes();
-long bytes = held + tableBytes + pipeline.spareBytes() + output.spareBytes();
-// The decoder asks before it grows for one request, but not for many requests behind one that waits.
-boolean hasGrown = held > heldBytes || (input.decoder.capacityBytes() > decoderBytes && !pipeline.isFree());
-decoderBytes = pipeline.isFree() ? 0 : input.decoder.capacityBytes();
-heldBytes = held;
-loop.memory.add(bytes - countedBytes);
-countedBytes = bytes;
-if (hasGrown
+        long held = output.count()
+                - output.sharedBytes()
+                + pipeline.requestBytes()
+                + session.keptBytes()
+                + input.undecodedBytes();
+        long bytes = held + tableBytes + ofJobs.spareBytes() + output.spareBytes();
+        // The decoder asks before it grows for one request, but not for many requests behind one that waits.
+        boolean hasGrown = held > heldBytes || (input.decoder.capacityBytes() > decoderBytes && !pipeline.isFree());
+        decoderBytes = pipeline.isFree() ? 0 : input.decoder.capacityBytes();
+        heldBytes = held;
+        loop.memory.add(bytes - countedBytes);
+        countedBytes = bytes;
+        if (hasGrown
                 && !loop.clientMemory.budget().hasRoomFor(0)
                 && !loop.clientMemory.hasLargestGiveWay(
                         session, session.connection().heldBytes())) {
@@ -149,9 +161,10 @@ if (hasGrown
             return;
         }
         int buffered = input.bufferedBytes();
-if (buffered > output.countedBytes()) {
-input.decoder.refuse(error);
-if (!input.isFarBehind() && (input.bufferedBytes() < buffered || (pipeline.isFree() && buffered > heldBytes))) {
+        if (buffered > output.countedBytes()) {
+            input.decoder.refuse(error);
+            if (!input.isFarBehind()
+                    && (input.bufferedBytes() < buffered || (pipeline.isFree() && buffered > heldBytes))) {
                 return;
             }
         }
@@ -171,6 +184,6 @@ if (!input.isFarBehind() && (input.bufferedBytes() < buffered || (pipeline.isFre
         isReleased = true;
         loop.memory.add(-countedBytes);
         countedBytes = 0;
-heldBytes = 0;
+        heldBytes = 0;
     }
 }

@@ -24,7 +24,7 @@ final class ClientHandle implements Connection {
 
         void answeredByPush();
 
-void answerOn();
+        void answerOn();
 
         void dismiss();
     }
@@ -35,7 +35,7 @@ void answerOn();
     final Output output;
     final ClientBuffers buffers;
     final Pacer pacer;
-final Intake intake;
+    final Intake intake;
 
     private final EventLoopContext loop;
     private final Wire wire;
@@ -57,26 +57,26 @@ final Intake intake;
         output = new Output(loop, wire, session, pipeline);
         buffers = new ClientBuffers(loop, session, input, pipeline, output, target);
         pacer = new Pacer(loop.turns, session, input, pipeline);
-intake = new Intake(loop, wire, buffers, this::admitted);
-}
+        intake = new Intake(loop, wire, buffers, this::admitted);
+    }
 
-private void admitted() {
-try {
-if (wire.isOpen()) {
-// Also behind a blocked command, so that the end of the connection is seen.
-wire.reads(true);
-target.answerOn();
-}
-} catch (RuntimeException | OutOfMemoryError e) {
-target.failed(e);
-}
-}
+    private void admitted() {
+        try {
+            if (wire.isOpen()) {
+                // Also behind a blocked command, so that the end of the connection is seen.
+                wire.reads(true);
+                target.answerOn();
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            target.failed(e);
+        }
+    }
 
     /** Makes the client known to the server. On the event loop, as is {@link #closed}. */
     void opened() {
         loop.services.sessions().add(session);
         loop.turns.everySecond(this, intake::everySecond);
-loop.admission.addConnections(1);
+        loop.admission.addConnections(1);
     }
 
     void closed() {
@@ -86,15 +86,15 @@ loop.admission.addConnections(1);
         loop.services.sessions().remove(session);
         loop.turns.forget(this);
         input.decoder.release();
-loop.admission.addConnections(-1);
-intake.close();
-}
+        loop.admission.addConnections(-1);
+        intake.close();
+    }
 
-/** No command of the client runs any more. */
-void released() {
-session.endTransaction();
-loop.services.messaging().forget(session);
-loop.services.security().logins().end(session);
+    /** No command of the client runs any more. */
+    void released() {
+        session.endTransaction();
+        loop.services.messaging().forget(session);
+        loop.services.security().logins().end(session);
     }
 
     private void onLoop(Runnable step) {

@@ -40,7 +40,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     private final Pipeline pipeline;
     private final Output output;
     private final ClientBuffers buffers;
-private final Intake intake;
+    private final Intake intake;
     private final Runnable serveFromBacklog = this::serveFromBacklog;
 
     private ConnectionStage stage = ConnectionStage.SERVING;
@@ -65,7 +65,7 @@ private final Intake intake;
         pipeline = handle.pipeline;
         output = handle.output;
         buffers = handle.buffers;
-intake = handle.intake;
+        intake = handle.intake;
         session.authenticated(authenticated);
     }
 
@@ -99,11 +99,11 @@ intake = handle.intake;
     // ---- in
 
     /** The most bytes that the next read should bring. */
-public int readBytes() {
-return intake.readBytes();
-}
+    public int readBytes() {
+        return intake.readBytes();
+    }
 
-/** Takes bytes that the client has sent, and releases the buffer. */
+    /** Takes bytes that the client has sent, and releases the buffer. */
     public void received(ByteBuf in) {
         try {
             if (stage != ConnectionStage.SERVING) {
@@ -150,15 +150,16 @@ return intake.readBytes();
 
     private void serveReceived() {
         if (!intake.tryPass()) {
-hasMoreToServe = true;
-} else if (!takesRequests() || isInBacklog) {
-intake.charge();
+            hasMoreToServe = true;
+        } else if (!takesRequests() || isInBacklog) {
+            intake.charge();
             if (input.isFarBehind()) {
                 wire.reads(false);
             }
         } else if (mayAnswer()) {
             serve();
-            if (input.bufferedBytes() > 0 && input.awaitMemory(() -> stage == ConnectionStage.CLOSED, this::readAgain)) {
+            if (input.bufferedBytes() > 0
+                    && input.awaitMemory(() -> stage == ConnectionStage.CLOSED, this::readAgain)) {
                 wire.reads(false);
             }
         } else {
@@ -183,7 +184,7 @@ intake.charge();
         } finally {
             loop.dispatcher.section().close();
         }
-intake.charge();
+        intake.charge();
     }
 
     /** Returns whether requests may be left that could run at once. */
@@ -211,7 +212,7 @@ intake.charge();
 
     private void run(Request request) {
         intake.runs();
-String refusal = request.refusal();
+        String refusal = request.refusal();
         if (refusal != null) {
             pipeline.replies().refuseRequest(refusal);
         } else if (!handle.pacer.holdsBack(request)) {
@@ -369,7 +370,7 @@ String refusal = request.refusal();
             return;
         }
         intake.sent();
-if (!wire.mayRead()) {
+        if (!wire.mayRead()) {
             wire.watchReading();
         }
         if (stage != ConnectionStage.SERVING) {
@@ -414,9 +415,9 @@ if (!wire.mayRead()) {
 
     /** Replies can be sent again, or are kept. */
     @Override
-public void answerOn() {
+    public void answerOn() {
         buffers.count();
-intake.charge();
+        intake.charge();
         if (!isStalled) {
             if (hasMoreToServe && mayAnswer()) {
                 serveMore();

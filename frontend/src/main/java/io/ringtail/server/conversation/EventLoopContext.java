@@ -28,7 +28,7 @@ public final class EventLoopContext {
     final MemoryShare memory;
 
     final LoopTurns turns;
-final AdmissionControl admission;
+    final AdmissionControl admission;
     final Dispatcher dispatcher;
     final Pipelines pipelines;
     final BlockedClients blockedClients;
@@ -51,7 +51,11 @@ final AdmissionControl admission;
                         services, turns, loop, execution, data.links(), blockedClients, workers, clientMemory),
                 dispatcher);
         memory = new MemoryShare(clientMemory.budget());
-admission = new AdmissionControl(turns, clientMemory.budget(), services.configuration().integer(Settings.IO_THREADS), () -> services.pause().endMillis() > System.currentTimeMillis());
+        admission = new AdmissionControl(
+                turns,
+                clientMemory.budget(),
+                services.configuration().integer(Settings.IO_THREADS),
+                () -> services.pause().endMillis() > System.currentTimeMillis());
     }
 
     /** Any thread may ask. */

@@ -27,14 +27,14 @@ final class Input implements BufferMemory {
 
     private final EventLoopContext loop;
     private final Wire wire;
-private final Session session;
+    private final Session session;
     private final Request request = new Request();
     private boolean hasAuthenticatedLimits;
     private boolean awaitsMemory;
 
     Input(EventLoopContext loop, Wire wire, Session session) {
-this.loop = loop;
-this.wire = wire;
+        this.loop = loop;
+        this.wire = wire;
         this.session = session;
     }
 
@@ -67,16 +67,16 @@ this.wire = wire;
     }
 
     /** Bytes that have been read, and have not reached the decoder. */
-int undecodedBytes() {
-return wire.undecodedBytes();
-}
+    int undecodedBytes() {
+        return wire.undecodedBytes();
+    }
 
-/** Frees the room that the buffered bytes do not need. */
-void trim() {
-decoder.trim(request);
-}
+    /** Frees the room that the buffered bytes do not need. */
+    void trim() {
+        decoder.trim(request);
+    }
 
-boolean isFarBehind() {
+    boolean isFarBehind() {
         return bufferedBytes() > BEHIND_BYTES_MAX;
     }
 

@@ -79,20 +79,22 @@ final class Intake {
             return;
         }
         long unsent = wire.pendingBytes();
-        long bytes = Math.min(workBytes, WORK_BYTES_MAX) + pipeline.turnBytes() + pipeline.replies().heldBytes() + unsent;
+        long bytes = Math.min(workBytes, WORK_BYTES_MAX)
+                + pipeline.turnBytes()
+                + pipeline.replies().heldBytes()
+                + unsent;
         if (!ticket.isWaiting()) {
             bytes += begunBytes() + Math.min(input.decoder.missingBytes(), WORK_BYTES_MAX);
         }
-        boolean isThrottled = pipeline.state() == Wait.THROTTLED && loop.dispatcher.writeGate().isClosed();
+        boolean isThrottled = pipeline.state() == Wait.THROTTLED
+                && loop.dispatcher.writeGate().isClosed();
         ticket.charge(bytes, isThrottled || (unsent == 0 && !pipeline.holdsNothing()));
     }
 
     /** The replies that were ready have been sent. */
     void sent() {
-        if (pipeline.isResting()) {
-            buffers.grewFor(workBytes);
+        if (buffers.tryForget(workBytes)) {
             workBytes = 0;
-            pipeline.forgetAnswered();
         }
         charge();
         if (!ticket.isLeased() && !loop.admission.allowsSpareBuffers()) {

@@ -14,6 +14,7 @@ import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.EventLoopLoop;
+import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.messaging.PostOffice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ final class LoopTurns implements Turns, CurrentTurn {
     private final long turnNanosMax;
     private final ArrayDeque<Runnable> beforeEnd = new ArrayDeque<>();
     private final List<TurnMember> ready = new ArrayList<>();
-    private final Runnable endIteration = this::endIteration;
+    private final Runnable endIteration = NodeThreads.vital(this::endIteration);
     private final Runnable takeAnotherIteration = this::takeAnotherIteration;
     private final Runnable releaseHeld = this::releaseHeld;
     private final Runnable refuseHeld = this::refuseHeld;

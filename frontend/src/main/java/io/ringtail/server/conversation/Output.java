@@ -113,15 +113,15 @@ final class Output {
     }
 
     /** A few messages wait for a later turn. All their receivers share one copy meanwhile. */
-long sharedBytes() {
-return Math.min(pushed.bytes(), loop.turns.pushScratch.length);
-}
+    long sharedBytes() {
+        return Math.min(pushed.bytes(), loop.turns.pushScratch.length);
+    }
 
-long spareBytes() {
-return pushed.placesBytes();
-}
+    long spareBytes() {
+        return pushed.placesBytes();
+    }
 
-private ByteBuf takePushed() {
+    private ByteBuf takePushed() {
         return pushed.take(wire.allocator(), loop.turns.pushScratch);
     }
 
@@ -144,10 +144,10 @@ private ByteBuf takePushed() {
     }
 
     void trim() {
-pushed.trim();
-}
+        pushed.trim();
+    }
 
-void drop() {
+    void drop() {
         pushed.drop();
         countedBytes = 0;
     }

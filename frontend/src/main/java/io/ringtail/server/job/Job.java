@@ -115,14 +115,14 @@ public final class Job implements CurrentJob {
     }
 
     /** The job is answered, and the object waits for the next request. */
-public void forget() {
-request = EXEC;
-queued = null;
-parts = null;
-awaited = null;
-}
+    public void forget() {
+        request = EXEC;
+        queued = null;
+        parts = null;
+        awaited = null;
+    }
 
-/** The same command as a new job, without a session. */
+    /** The same command as a new job, without a session. */
     public Job again() {
         Job again = of(origin, caller, command(), request, queued);
         again.isCancelled = isCancelled;

@@ -8,10 +8,10 @@ import org.slf4j.LoggerFactory;
 /** Counts what an idle connection takes toward the budget of clients, for as long as it is open. Stateless. */
 final class ConnectionCost {
     /** The objects of the channel, the conversation and the session. */
-    private static final int PLAIN_BYTES = 3 << 10;
+    private static final int PLAIN_BYTES = 4 << 10;
 
     /** The same with the objects of TLS. */
-    private static final int TLS_BYTES = 6 << 10;
+    private static final int TLS_BYTES = 7 << 10;
 
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LoggerFactory.getLogger(ConnectionCost.class));
 

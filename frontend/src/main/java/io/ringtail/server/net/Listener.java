@@ -11,7 +11,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
@@ -27,6 +26,7 @@ import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.job.wiring.WorkerPool;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.loop.BusyPoll;
+import io.ringtail.server.loop.NodeLoops;
 import io.ringtail.server.loop.Sockets;
 import io.ringtail.server.security.Accounts;
 import io.ringtail.server.session.Session;
@@ -42,9 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,13 +79,10 @@ public final class Listener {
         this.services = services;
         Limits limits = new Limits(configuration, services.data().memory().valueBytesMax());
         this.workers = WorkerPool.ofThreads(services, configuration.integer(Settings.WORKER_THREADS));
-        AtomicInteger number = new AtomicInteger();
-        ThreadFactory threads = task -> new io.netty.util.concurrent.FastThreadLocalThread(
-                task, "event-loop-" + number.incrementAndGet());
         Map<Executor, BusyPoll> polls = new IdentityHashMap<>();
         IoHandlerFactory io = loop ->
                 sockets.ioHandlers(polls.computeIfAbsent(loop, _ -> new BusyPoll(System::nanoTime))).newHandler(loop);
-        this.loops = new MultiThreadIoEventLoopGroup(configuration.integer(Settings.IO_THREADS), threads, io);
+        this.loops = new NodeLoops(configuration.integer(Settings.IO_THREADS), number -> "event-loop-" + number, io);
         ClientMemory clientMemory = new ClientMemory(services.data().memory(), services.sessions());
         for (EventExecutor loop : loops) {
             EventLoopContext context = new EventLoopContext((EventLoop) loop, services, workers, limits, clientMemory);

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.loop.NodeThreads;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
@@ -86,7 +87,7 @@ final class WarmUp {
                 Channel channel = door.connect((InetSocketAddress) listening.getLocalSocketAddress());
                 served.add(channel);
                 Socket accepted = warmUp.accept(listening, channel.localAddress());
-                clients.add(Thread.ofPlatform().daemon().name("warm-up-" + i).start(() -> warmUp.client(accepted, number)));
+                clients.add(NodeThreads.startDispensable("warm-up-" + i, () -> warmUp.client(accepted, number)));
             }
             warmUp.awaitCompiled(clients, isSkipped);
         } catch (IOException e) {

@@ -1,22 +1,20 @@
 package io.ringtail.server.script;
 
+import io.ringtail.server.loop.NodeThreads;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
 /** Runs long scripts on a pool of threads that the operating system schedules. Safe for concurrent use. */
 final class SystemScheduler implements ScriptScheduler {
     private static final int STOP_SECONDS = 10;
 
-    private final AtomicInteger started = new AtomicInteger();
     private final ExecutorService threads;
 
     SystemScheduler(int threadCount) {
-        threads = Executors.newFixedThreadPool(
-                threadCount, task -> new Thread(task, "script-" + started.incrementAndGet()));
+        threads = Executors.newFixedThreadPool(threadCount, NodeThreads.factory("script"));
     }
 
     @Override

@@ -100,9 +100,9 @@ public final class MemoryBudget {
         return limitBytes - lasting.get();
     }
 
-    /** Whether three quarters of the {@link #workingBytes} are free. */
+    /** Whether five sixths of the {@link #workingBytes} are free. */
     public boolean isAmple() {
-        return hasRoomFor(workingBytes() / 4 * 3);
+        return hasRoomFor(workingBytes() / 6 * 5);
     }
 
     /** Why something was refused, in words fit for a client. */

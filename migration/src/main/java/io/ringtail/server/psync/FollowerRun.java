@@ -13,6 +13,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.migration.KeyExport;
 import io.ringtail.server.migration.RdbOutput;
@@ -117,7 +118,7 @@ final class FollowerRun {
         id = HexFormat.of().formatHex(random);
         leftOut = new LeftOut(terms.address, terms.takesJson);
         reads = new StateReads(parts.node, parts.own, StateCommand.Form.DUMP);
-        thread = Thread.ofPlatform().name("follower").daemon().unstarted(() -> run(watch, copying));
+        thread = NodeThreads.unstarted("follower", () -> run(watch, copying));
     }
 
     void start() {

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.loop.NodeThreads;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -36,7 +37,7 @@ final class KeyRoutes implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(WAITING_MAX),
-            Thread.ofPlatform().name("web-keys-", 0).daemon().factory());
+            NodeThreads.factory("web-keys"));
 
     KeyRoutes(Services services, OwnCommands commands) {
         this.services = services;

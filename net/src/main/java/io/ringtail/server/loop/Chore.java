@@ -36,7 +36,7 @@ public final class Chore implements AutoCloseable {
     /** Begins, unless it is at work. */
     public synchronized void wake() {
         if (!isClosed && (thread == null || !thread.isAlive())) {
-            thread = Thread.ofPlatform().name(name).daemon().start(this::run);
+            thread = NodeThreads.start(name, this::run);
         }
     }
 

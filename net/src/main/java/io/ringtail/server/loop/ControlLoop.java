@@ -1,9 +1,6 @@
 package io.ringtail.server.loop;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.concurrent.FastThreadLocalThread;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,8 +12,7 @@ public final class ControlLoop {
     private final EventLoopLoop loop;
 
     public ControlLoop(Sockets sockets, OffloadPool pool) {
-        ThreadFactory threads = task -> new FastThreadLocalThread(task, "cluster-control");
-        group = new MultiThreadIoEventLoopGroup(1, threads, sockets.ioHandlers());
+        group = new NodeLoops(1, _ -> "cluster-control", sockets.ioHandlers());
         loop = new EventLoopLoop(group.next(), pool);
     }
 

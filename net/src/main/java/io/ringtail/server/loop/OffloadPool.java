@@ -6,9 +6,9 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,25 +32,23 @@ public final class OffloadPool {
      * @param giveWay what each of the latter does first, to give way to others of the machine
      */
     public OffloadPool(int threadCount, Runnable giveWay) {
-        threads = pool(threadCount, "cluster-offload-", () -> {});
-        urgent = pool(threadCount, "cluster-urgent-", () -> {});
-        unhurried = pool(threadCount, "cluster-unhurried-", giveWay);
+        threads = pool(threadCount, "cluster-offload", () -> {});
+        urgent = pool(threadCount, "cluster-urgent", () -> {});
+        unhurried = pool(threadCount, "cluster-unhurried", giveWay);
     }
 
     private static ThreadPoolExecutor pool(int threadCount, String name, Runnable first) {
-        AtomicInteger number = new AtomicInteger();
+        ThreadFactory factory = NodeThreads.factory(name);
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threadCount,
                 threadCount,
                 30,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-                task -> new Thread(
-                        () -> {
-                            first.run();
-                            task.run();
-                        },
-                        name + number.incrementAndGet()));
+                task -> factory.newThread(() -> {
+                    first.run();
+                    task.run();
+                }));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

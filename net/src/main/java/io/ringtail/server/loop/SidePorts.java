@@ -6,10 +6,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -26,7 +24,7 @@ public final class SidePorts implements AutoCloseable {
     private final ChannelGroup channels;
 
     public SidePorts(String threadName) {
-        group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), sockets.ioHandlers());
+        group = new NodeLoops(1, _ -> threadName, sockets.ioHandlers());
         channels = new DefaultChannelGroup(group.next(), true);
     }
 

@@ -10,9 +10,9 @@ import io.netty.handler.ssl.SslProvider;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.loop.NodeThreads;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -72,7 +72,7 @@ public final class Tls implements AutoCloseable {
         if (configuration.differs(Settings.TLS_PORT) || isBetweenNodes(configuration)) {
             stamps = stampsOf(configuration);
             use(TlsContexts.read(configuration));
-            Thread.ofPlatform().daemon().name("tls-files").start(this::watch);
+            NodeThreads.start("tls-files", this::watch);
         }
     }
 
@@ -124,7 +124,7 @@ public final class Tls implements AutoCloseable {
             stamps = now;
             try {
                 use(TlsContexts.read(configuration));
-            } catch (IOException | UncheckedIOException e) {
+            } catch (IOException | RuntimeException e) {
                 // The key may follow its certificate in a moment.
                 LOG.warn("the TLS files have changed, but the former ones stay in use: {}", e.getMessage());
             }

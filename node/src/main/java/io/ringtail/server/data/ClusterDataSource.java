@@ -39,6 +39,7 @@ import io.ringtail.server.config.Settings;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.loop.ControlLoop;
 import io.ringtail.server.loop.EventLoopLoop;
+import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.loop.OffloadPool;
 import io.ringtail.server.loop.Sockets;
 import io.ringtail.server.metrics.Metrics;
@@ -57,8 +58,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,6 @@ public final class ClusterDataSource implements DataSource {
     /** As much as compaction gives way. */
     private static final int UNHURRIED_NICE = 10;
     private static final int CONTROL_ANSWER_SECONDS = 10;
-    private static final int LAST_WORDS_ATTEMPTS = 20;
     private static final long STORE_PAUSE_NANOS = 1_000_000_000L;
 
     private final Configuration configuration;
@@ -203,7 +203,7 @@ public final class ClusterDataSource implements DataSource {
     /** Likewise, for a node in any process. */
     public static ClusterDataSource open(Configuration configuration, HostProcess process) throws IOException {
         Path directory = Path.of(configuration.text(Settings.DATA_DIR));
-        AtomicInteger threads = new AtomicInteger();
+        ThreadFactory threads = NodeThreads.factory("store");
         StoreOptions asked = StoreOptions.of(directory)
                 .withMemoryLimit(configuration.number(Settings.MEMORY_LIMIT))
                 .withSyncPolicy(policy(configuration.text(Settings.APPENDFSYNC)))
@@ -211,12 +211,7 @@ public final class ClusterDataSource implements DataSource {
                         configuration.text(Settings.COMPRESSION).toUpperCase(Locale.ROOT)))
                 .withTombstoneRule(TombstoneRule.KEEP)
                 .withCores(configuration.integer(Settings.IO_THREADS))
-                .withThreads(task -> {
-                    Thread thread = new Thread(() -> runOn(task), "store-" + threads.incrementAndGet());
-                    thread.setDaemon(true);
-                    thread.setUncaughtExceptionHandler((dead, cause) -> storeThreadDied(dead, cause, process));
-                    return thread;
-                });
+                .withThreads(task -> threads.newThread(() -> runOn(task)));
         HintOptions hintOptions = HintOptions.of(
                 configuration.number(Settings.HINT_BYTES_MAX),
                 configuration.number(Settings.HINT_AGE_MAX) * 1000,
@@ -439,23 +434,6 @@ public final class ClusterDataSource implements DataSource {
                 LOG.error("{} had no memory, and tries again", Thread.currentThread().getName(), e);
             }
         }
-    }
-
-    /**
-     * Without its threads a store takes writes that it never syncs or flushes. A restart recovers what was
-     * acknowledged.
-     */
-    private static void storeThreadDied(Thread thread, Throwable cause, HostProcess process) {
-        for (int attempt = 0; attempt < LAST_WORDS_ATTEMPTS; attempt++) {
-            try {
-                LOG.error("{} died, and the node ends with it", thread.getName(), cause);
-                break;
-            } catch (OutOfMemoryError e) {
-                // What it died of may keep it from being told; others let go of memory meanwhile.
-                LockSupport.parkNanos(100_000_000);
-            }
-        }
-        process.storeDied();
     }
 
     /** Longer than a write may be under way, so that a hint of it is never too late for the books. */

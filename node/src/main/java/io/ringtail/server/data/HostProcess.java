@@ -18,8 +18,13 @@ public interface HostProcess {
         }
     };
 
-    /** Stops the node at once. A thread of its store has died, so that writes are never synced or flushed any more. */
+    /** Stops the node at once, without a word. */
     void storeDied();
+
+    /** Stops the node, because a thread that it needs has died. The heap may be full. */
+    default void threadDied(Thread thread, Throwable cause) {
+        storeDied();
+    }
 
     /** From now on gives requests priority over the JVM's compilers. */
     void compilersGiveWay();

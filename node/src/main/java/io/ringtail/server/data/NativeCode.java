@@ -4,6 +4,7 @@ import io.netty.channel.epoll.Epoll;
 import io.ringtail.engine.io.Regions;
 import io.ringtail.engine.io.SystemCalls;
 import io.ringtail.engine.sstable.Compression;
+import io.ringtail.server.loop.NodeThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +17,7 @@ public final class NativeCode {
      * meanwhile waits.
      */
     public static Thread loadAhead() {
-        return Thread.ofPlatform().daemon().name("load-ahead").start(NativeCode::load);
+        return NodeThreads.startDispensable("load-ahead", NativeCode::load);
     }
 
     /** Says in the log which system calls the node has to do without. */

@@ -4,6 +4,8 @@ import io.netty.util.ResourceLeakDetector;
 import io.ringtail.server.config.DataDirectory;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.data.ClusterDataSource;
+import io.ringtail.server.data.DeathReport;
+import io.ringtail.server.data.HostProcess;
 import io.ringtail.server.data.NativeCode;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +38,9 @@ public final class Main {
             System.getProperties().putIfAbsent(seconds, "1");
         }
         Thread loading = arguments.length > 0 && arguments[0].equals("server") ? NativeCode.loadAhead() : null;
+        if (loading != null) {
+            Thread.setDefaultUncaughtExceptionHandler(new DeathReport(HostProcess.OWN));
+        }
         int exitCode = run(ClusterDataSource::open, Map.of(), GivenWords.of(arguments));
         if (loading != null) {
             // A library that is unpacked while the JVM ends prints a stack trace behind the reason for the end.

@@ -17,6 +17,7 @@ import io.ringtail.server.config.Settings;
 import io.ringtail.server.config.SettingsReader;
 import io.ringtail.server.data.AnnouncedAddress;
 import io.ringtail.server.data.Readiness;
+import io.ringtail.server.loop.Chore;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -183,7 +184,10 @@ final class ServerCommand {
         // From here on clients are answered, be it with an error. Whoever starts a cluster by scripts starts the other
         // nodes now, for which this one may wait.
         Supervisor.ready(configuration.text(Settings.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
-        awaitReadyAndStop(server, data.cluster(), configuration);
+        long memoryLimitBytes = configuration.number(Settings.MEMORY_LIMIT);
+        try (Chore _ = HeapCeiling.start(memoryLimitBytes, () -> server.services().sessions().count())) {
+            awaitReadyAndStop(server, data.cluster(), configuration);
+        }
         out.println("Stopping.");
         int code = close(server);
         if (pidFile != null) {

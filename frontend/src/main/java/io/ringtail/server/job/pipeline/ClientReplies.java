@@ -249,12 +249,16 @@ public final class ClientReplies implements HeldReply.Owner {
         return heldBytes;
     }
 
-    void trim() {
-writer.trim();
-spare = null;
-}
+    long spareBytes() {
+        return writer.uncountedBytes();
+    }
 
-/** Nobody is there to be sent them. */
+    void trim() {
+        writer.trim();
+        spare = null;
+    }
+
+    /** Nobody is there to be sent them. */
     void drop() {
         held.forEach(HeldReply::drop);
         held.clear();

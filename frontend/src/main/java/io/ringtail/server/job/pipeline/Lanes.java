@@ -79,13 +79,13 @@ final class Lanes {
     }
 
     /** The map never shrinks by itself. */
-void trim() {
-if (bySlot.isEmpty()) {
-bySlot = new IntObjectHashMap<>(2);
-}
-}
+    void trim() {
+        if (bySlot.isEmpty()) {
+            bySlot = new IntObjectHashMap<>(2);
+        }
+    }
 
-boolean mayWrite(int slot) {
+    boolean mayWrite(int slot) {
         return wideCount > 0 || bySlot.containsKey(slot);
     }
 

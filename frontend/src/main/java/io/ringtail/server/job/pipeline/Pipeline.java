@@ -45,7 +45,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
     private final ReplyMemory memory;
     private final ReplyWriter writer;
     private final ClientReplies replies;
-    private final Lanes lanes;
+    final Lanes lanes;
 
     /** Null before the first job, and when the last one has left. */
     private @Nullable Job head;
@@ -462,33 +462,9 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         return replies.holdsNothing() && !replies.hasGapsInTurn();
     }
 
-    /** Whether only the client, or an element that it waits for, can bring more work. */
-public boolean isResting() {
-return (isFree() || blocked != null) && holdsNothing();
-}
-
-/** Lets go of the last request. Only while it {@linkplain #isResting rests}, as is {@link #trim}. */
-public void forgetAnswered() {
-if (head != null && isFree()) {
-head.forget();
-}
-client.forgetSettled();
-}
-
-/** Of the buffers that it keeps for later jobs. */
-public long spareBytes() {
-return state() == Stage.ON_WORKER ? 0 : writer.uncountedBytes() + client.fetched.spareBytes();
-}
-
-/** Gives back memory that an idle client does not need. */
-public void trim() {
-if (isFree()) {
-head = null;
-client.runsNothing();
-}
-replies.trim();
-lanes.trim();
-client.trim();
+    @Nullable
+    Job head() {
+        return head;
     }
 
     // ---- the end

@@ -53,9 +53,9 @@ final class BlockedJob implements Delegates.Blocked {
     private static final int KEYS_MAX = 1 << 14;
 
     /** About what such a place takes, beside the copies of the key's name. */
-private static final int PLACE_BYTES = 700;
+    private static final int PLACE_BYTES = 700;
 
-private record Offer(int source, Consumer<Boolean> told) {}
+    private record Offer(int source, Consumer<Boolean> told) {}
 
     /** What the blocked jobs of one event loop share. */
     record Context(
@@ -111,8 +111,11 @@ private record Offer(int source, Consumer<Boolean> told) {}
 
     /** @param isTried whether the command has just found nothing. Nothing is answered from within this call */
     void begin(boolean isTried) {
-        client.awaits(IntStream.of(sources).limit(KEYS_MAX).mapToLong(key -> PLACE_BYTES + 2L * request.size(key)).sum());
-long millis = taking.timeoutMillis(request);
+        client.awaits(IntStream.of(sources)
+                .limit(KEYS_MAX)
+                .mapToLong(key -> PLACE_BYTES + 2L * request.size(key))
+                .sum());
+        long millis = taking.timeoutMillis(request);
         if (millis > 0) {
             timer = context.loop.schedule(() -> unblock(false), millis, TimeUnit.MILLISECONDS);
         }

@@ -6,15 +6,20 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
+import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Parts;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the {@link Parts} of one job, each as a job of its own. Confined to the job's event loop. */
 final class PartsRun {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartsRun.class);
 
     private final InternalClients clients;
     private final Parts parts;
@@ -44,9 +49,14 @@ final class PartsRun {
             run(parts.next(answered));
             return;
         }
-        Thread.ofVirtual().name("parts").start(() -> {
-            List<Parts.Part> next = parts.next(answered);
-            clients.loop.turns().execute(() -> run(next));
+        NodeThreads.startVirtual("parts", () -> {
+            try {
+                List<Parts.Part> next = parts.next(answered);
+                clients.loop.turns().execute(() -> run(next));
+            } catch (RuntimeException | OutOfMemoryError e) {
+                clients.loop.turns().execute(() -> replied.accept(Job.errorReply("ERR internal error")));
+                LOG.error("a command of client {} failed between its parts", caller.peer(), e);
+            }
         });
     }
 

@@ -8,6 +8,7 @@ import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.Delegates;
+import io.ringtail.server.loop.NodeThreads;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +18,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,6 @@ public final class WorkerPool {
     }
 
     public static WorkerPool ofThreads(Services services, int threadCount) {
-        AtomicInteger number = new AtomicInteger();
         return new WorkerPool(
                 services,
                 new ThreadPoolExecutor(
@@ -58,7 +57,7 @@ public final class WorkerPool {
                         30,
                         TimeUnit.SECONDS,
                         new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-                        task -> new Thread(task, "worker-" + number.incrementAndGet())));
+                        NodeThreads.factory("worker")));
     }
 
     private Worker newWorker() {

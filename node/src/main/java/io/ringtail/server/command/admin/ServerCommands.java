@@ -21,6 +21,7 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.session.ReplyMode;
 import java.io.IOException;
 import java.util.List;
@@ -128,7 +129,7 @@ final class ServerCommands {
         if (!savingInBackground.compareAndSet(false, true)) {
             throw new CommandException("ERR Background save already in progress");
         }
-        Thread.ofVirtual().name("background-save").start(() -> {
+        NodeThreads.start("background-save", () -> {
             try {
                 services.data().flush();
             } catch (IOException | RuntimeException e) {
