@@ -252,12 +252,12 @@ class ArchitectureTest {
                     List.of("protocol", "engine.record", "cluster.execution", "cluster.gossip", "cluster.message",
                             "cluster.node", "cluster.quorum", "cluster.replica", "cluster.ring", "cluster.topology",
                             "cluster.transport", "cluster.watch", "server.command", "server.config", "server.loop",
-                            "server.session", "cluster.fetch")),
+                            "server.session", "cluster.fetch", "cluster.memory")),
             Map.entry(
                     "server.script",
                     List.of("protocol", "lua", "cluster.clock", "cluster.execution", "cluster.view", "cluster.gossip",
                             "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring", "cluster.topology",
-                            "cluster.transport", "server.command", "server.config", "server.session")),
+                            "cluster.transport", "server.command", "server.config", "server.loop", "server.session")),
             Map.entry(
                     "server.security",
                     List.of("protocol", "cluster.message", "cluster.node", "cluster.quorum", "cluster.ring",

@@ -44,6 +44,7 @@ final class AdmissionControl {
     private long periodsWithoutMemory;
     private boolean admitsSoon;
     private boolean looksSoon;
+    private boolean takesNewest;
 
     /** @param isPaused whether {@code CLIENT PAUSE} keeps clients from freeing their memory */
     AdmissionControl(LoopTurns turns, MemoryBudget budget, int loopCount, BooleanSupplier isPaused) {
@@ -86,7 +87,14 @@ final class AdmissionControl {
         // With more under way, a crowd's requests would outlive young collections and the timeouts of replicas.
         boolean isCrowd = window.connectionCount() + window.line.size() >= fewConnections;
         long allowed = isCrowd ? Math.min(WINDOW_BYTES, freeBytes / 16) : freeBytes / 3;
-        return window.bytes() * shares < Math.max(WINDOW_BYTES_MIN, allowed);
+        // A line of clients that stop half way has to move faster than their charges expire.
+        long widened = Math.min(window.stalledBytes() * shares, budget.workingBytes() / 8);
+        return window.bytes() * shares < Math.max(WINDOW_BYTES_MIN, allowed) + widened;
+    }
+
+    /** Whether the admitted connections have brought far more work than they were charged for at first. */
+    boolean isOverrun() {
+        return ofLong.bytes() * shares > budget.workingBytes() / 4;
     }
 
     /** Without a reserve, with which the admitted connections finish their work. */
@@ -135,7 +143,9 @@ final class AdmissionControl {
 
     private void admitFrom(AdmissionWindow window) {
         for (int i = 0; i < FEW_CONNECTIONS && isDue(window); i++) {
-            window.line.remove().run();
+            // Otherwise a sound client would wait until all stuck clients before it have been closed.
+            takesNewest = periodsWithoutMemory >= PATIENCE_PERIODS && !takesNewest;
+            (takesNewest ? window.line.removeLast() : window.line.removeFirst()).run();
         }
     }
 

@@ -18,8 +18,15 @@ final class AdmissionTicket {
     /** An admitted connection reads freely for so long. Then it has to wait again, if others do. */
     private static final int LEASE_PERIODS = 2;
 
-    /** The least charge of a leased connection, which may not have read its requests yet. */
-    private static final int LEASE_BYTES = 2 * SharedReceiveBuffer.SIZE;
+    /** The least charge of an admitted connection that has not read its requests yet. */
+    private static final int ADVANCE_BYTES = 2 * SharedReceiveBuffer.SIZE;
+
+    private enum Place {
+        IN_LINE,
+        /** It has not read since its wait. */
+        ADMITTED,
+        PASSED
+    }
 
     private final AdmissionControl control;
     private final Runnable resume;
@@ -31,7 +38,7 @@ final class AdmissionTicket {
     /** Exclusive. */
     private long leaseEndPeriod;
 
-    private boolean isWaiting;
+    private Place place = Place.PASSED;
 
     /** @param resume is run when a wait has ended */
     AdmissionTicket(AdmissionControl control, Runnable resume) {
@@ -41,11 +48,11 @@ final class AdmissionTicket {
     }
 
     boolean isWaiting() {
-        return isWaiting;
+        return place == Place.IN_LINE;
     }
 
-    boolean isLeased() {
-        return window.period() < leaseEndPeriod;
+    private boolean isLeased() {
+        return place == Place.ADMITTED || (window.period() < leaseEndPeriod && !control.isOverrun());
     }
 
     boolean readsFreely() {
@@ -59,7 +66,11 @@ final class AdmissionTicket {
 
     /** Returns false if the connection has to wait with the requests that it has begun to read. */
     boolean tryPass(long begunBytes) {
+        if (isWaiting()) {
+            return false;
+        }
         if (isLeased()) {
+            place = Place.PASSED;
             return true;
         }
         AdmissionWindow wanted = begunBytes <= SHORT_BYTES ? control.ofShort : control.ofLong;
@@ -71,15 +82,14 @@ final class AdmissionTicket {
         if (begunBytes > 2 * PEEK_BYTES || control.isOpen(window)) {
             return true;
         }
-        if (!isWaiting) {
-            isWaiting = true;
-            control.await(window, () -> admitted(begunBytes >= PEEK_BYTES));
-        }
+        place = Place.IN_LINE;
+        leaseEndPeriod = 0;
+        control.await(window, () -> admitted(begunBytes >= PEEK_BYTES));
         return false;
     }
 
     private void admitted(boolean hasMoreToRead) {
-        isWaiting = false;
+        place = hasMoreToRead ? Place.ADMITTED : Place.PASSED;
         leaseEndPeriod = hasMoreToRead ? window.period() + LEASE_PERIODS : 0;
         resume.run();
     }
@@ -88,8 +98,11 @@ final class AdmissionTicket {
     void charge(long bytes, boolean waitsForNode) {
         control.followClock();
         window.charge(chargedPeriod, -chargedBytes);
-        leaseEndPeriod = bytes == 0 ? 0 : leaseEndPeriod;
-        chargedBytes = isLeased() ? Math.max(bytes, LEASE_BYTES) : bytes;
+        if (bytes == 0 && !isWaiting()) {
+            place = Place.PASSED;
+            leaseEndPeriod = 0;
+        }
+        chargedBytes = place == Place.ADMITTED ? Math.max(bytes, ADVANCE_BYTES) : bytes;
         chargedPeriod = waitsForNode ? AdmissionWindow.PINNED : window.period();
         window.charge(chargedPeriod, chargedBytes);
         control.maybeAdmit();

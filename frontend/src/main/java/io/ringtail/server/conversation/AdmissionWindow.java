@@ -25,12 +25,19 @@ final class AdmissionWindow {
     private final Charges current = new Charges();
     private final Charges previous = new Charges();
     private long period;
+    private long stalledBytes;
 
     long period() {
         return period;
     }
 
+    /** The charges that have expired lately, with less weight for the older ones. */
+    long stalledBytes() {
+        return stalledBytes;
+    }
+
     void nextPeriod() {
+        stalledBytes = stalledBytes * 3 / 4 + previous.bytes;
         period++;
         previous.count = current.count;
         previous.bytes = current.bytes;

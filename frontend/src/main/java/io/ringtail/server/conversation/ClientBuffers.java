@@ -24,6 +24,9 @@ final class ClientBuffers {
         /** False once the connection is going to be closed. */
         boolean isServing();
 
+        /** Whether requests that come now have to wait. */
+        boolean isBehind();
+
         /** Closes the connection at once. */
         void end();
     }
@@ -142,8 +145,8 @@ final class ClientBuffers {
                 + input.undecodedBytes();
         long bytes = held + tableBytes + ofJobs.spareBytes() + output.spareBytes();
         // The decoder asks before it grows for one request, but not for many requests behind one that waits.
-        boolean hasGrown = held > heldBytes || (input.decoder.capacityBytes() > decoderBytes && !pipeline.isFree());
-        decoderBytes = pipeline.isFree() ? 0 : input.decoder.capacityBytes();
+        boolean hasGrown = held > heldBytes || (input.decoder.capacityBytes() > decoderBytes && owner.isBehind());
+        decoderBytes = owner.isBehind() ? input.decoder.capacityBytes() : 0;
         heldBytes = held;
         loop.memory.add(bytes - countedBytes);
         countedBytes = bytes;
@@ -164,7 +167,7 @@ final class ClientBuffers {
         if (buffered > output.countedBytes()) {
             input.decoder.refuse(error);
             if (!input.isFarBehind()
-                    && (input.bufferedBytes() < buffered || (pipeline.isFree() && buffered > heldBytes))) {
+                    && (input.bufferedBytes() < buffered || (!owner.isBehind() && buffered > heldBytes))) {
                 return;
             }
         }

@@ -96,6 +96,11 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         return stage == ConnectionStage.SERVING;
     }
 
+    @Override
+    public boolean isBehind() {
+        return hasMoreToServe || !pipeline.isFree();
+    }
+
     // ---- in
 
     /** The most bytes that the next read should bring. */
@@ -132,11 +137,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     @Override
     public int preview(RequestPreview into) {
-        if (!takesRequests()) {
-            return -1;
-        }
-        input.decoder.preview(into);
-        return into.count() > 0 ? session.database() : -1;
+        return takesRequests() ? input.preview(into) : -1;
     }
 
     @Override
@@ -410,7 +411,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     }
 
     private boolean mayAnswer() {
-        return wire.mayAnswer(input.bufferedBytes());
+        return wire.mayAnswer(input.bufferedBytes()) && !intake.isInLine();
     }
 
     /** Replies can be sent again, or are kept. */
@@ -483,7 +484,8 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
 
     @Override
     public void failed(Throwable cause) {
-        if (cause instanceof IOException && !isBroken && hasMoreToServe && wire.isOpen() && mayAnswer()) {
+        boolean hasRunnable = hasMoreToServe && wire.isOpen() && wire.mayAnswer(input.bufferedBytes());
+        if (cause instanceof IOException && !isBroken && hasRunnable) {
             // A client may send a pipeline and go away. This task comes before the one that tells of the closing.
             isBroken = true;
             loop.turns.execute(this::serveMore);

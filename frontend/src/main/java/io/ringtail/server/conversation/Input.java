@@ -6,6 +6,7 @@ import io.ringtail.protocol.ProtocolException;
 import io.ringtail.protocol.ProtocolLimits;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.RequestDecoder;
+import io.ringtail.protocol.RequestPreview;
 import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.session.Session;
 import java.util.function.BooleanSupplier;
@@ -50,6 +51,12 @@ final class Input implements BufferMemory {
             readLimits();
         }
         return decoder.next(request) ? request : null;
+    }
+
+    /** Looks at the next requests. Returns the database of their keys; -1 if there are none. */
+    int preview(RequestPreview into) {
+        decoder.preview(into);
+        return into.count() > 0 ? session.database() : -1;
     }
 
     void readLimits() {

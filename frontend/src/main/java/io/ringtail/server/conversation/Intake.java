@@ -37,6 +37,11 @@ final class Intake {
         ticket = new AdmissionTicket(loop.admission, resume);
     }
 
+    boolean isInLine() {
+        return ticket.isWaiting();
+    }
+
+    /** Whether the socket must not be read. */
     boolean isWaiting() {
         return ticket.isWaiting() || input.awaitsMemory();
     }
@@ -51,7 +56,8 @@ final class Intake {
     }
 
     int readBytes() {
-        return ticket.readsFreely()
+        // A socket is read in line only when its client has closed it, and then to its end.
+        return ticket.readsFreely() || isInLine()
                 ? SharedReceiveBuffer.SIZE
                 : AdmissionTicket.readBytes(begunBytes(), input.decoder.missingBytes());
     }
@@ -97,7 +103,7 @@ final class Intake {
             workBytes = 0;
         }
         charge();
-        if (!ticket.isLeased() && !loop.admission.allowsSpareBuffers()) {
+        if (!loop.admission.allowsSpareBuffers()) {
             buffers.trim();
         }
         buffers.count();

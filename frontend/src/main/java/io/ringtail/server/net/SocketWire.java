@@ -178,7 +178,8 @@ return records == null ? 0 : records.heldBytes();
 
 @Override
 public void reads(boolean reads) {
-        if (channel.config().isAutoRead() != reads && channel.isActive()) {
+        if (channel.config().isAutoRead() != reads && channel.isActive()
+&& !(channel instanceof DuplexChannel duplex && duplex.isInputShutdown())) {
             channel.config().setAutoRead(reads);
         }
     }

@@ -78,11 +78,12 @@ class ManyClientsTest {
         all.getFirst().send("PING\r\n".repeat(SETS));
         assertThat(all.getLast().ask("PING")).isEqualTo("+PONG");
         all.getFirst().socket().shutdownOutput();
+        assertThat(all.getLast().ask("PING")).isEqualTo("+PONG");
+        budget.add(-5 << 19);
 
         for (int i = 0; i < SETS; i++) {
             assertThat(all.getFirst().reply()).isEqualTo("+PONG");
         }
-        budget.add(-5 << 19);
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.ringtail.server.metrics.NodeUse;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
@@ -28,9 +27,12 @@ final class HeapCeiling {
     /** What the kernel takes for an idle socket. */
     private static final int SOCKET_BYTES = 2 << 10;
 
-    private static final int MANY_CONNECTIONS = 256;
+    private static final int MANY_CONNECTIONS = 128;
     private static final long GAIN_BYTES_MIN = 8L << 20;
-    private static final long LOOK_MILLIS = 50;
+    /** The JVM shrinks the heap in so many steps, one at each collection. */
+    private static final int SHRINK_STEPS = 4;
+
+    private static final long LOOK_MILLIS = 25;
     private static final long IDLE_MILLIS = 500;
 
     private final long boundBytes;
@@ -38,6 +40,9 @@ final class HeapCeiling {
 
     /** In the old generation, after the last collection. */
     private long liveBytes;
+
+    /** Of the whole process, at that time. */
+    private long processBytes;
 
     private HeapCeiling(long boundBytes, IntSupplier connectionCount) {
         this.boundBytes = boundBytes;
@@ -55,35 +60,48 @@ final class HeapCeiling {
     }
 
     private long look() {
-        long connections = connectionCount.getAsInt();
-        if (connections < MANY_CONNECTIONS) {
+        if (connectionCount.getAsInt() < MANY_CONNECTIONS) {
             return IDLE_MILLIS;
         }
-        if (NodeUse.residentBytes() + connections * SOCKET_BYTES < boundBytes - MARGIN_BYTES) {
+        long usedBytes = usedBytes();
+        if (usedBytes < boundBytes - MARGIN_BYTES) {
             return LOOK_MILLIS;
         }
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals("Tenured Gen")) {
-                return LOOK_MILLIS + (mayGain(pool.getUsage(), liveBytes) ? collect(pool) : 0);
+                // What was alive at the last collection may be garbage now.
+                if (mayShrink(pool) || usedBytes - processBytes >= gainBytesMin()) {
+                    collect(pool);
+                }
+                return LOOK_MILLIS;
             }
         }
         return Chore.DONE;
     }
 
-    /** Whether the old generation has enough garbage or free room to be worth a pause. */
-    static boolean mayGain(MemoryUsage old, long liveBytes) {
-        long kept = Math.max(old.getInit(), liveBytes);
-        return old.getCommitted() - kept >= Math.max(GAIN_BYTES_MIN, liveBytes / 6);
+    private long usedBytes() {
+        return NodeUse.residentBytes() + (long) connectionCount.getAsInt() * SOCKET_BYTES;
     }
 
-    /** Returns how many milliseconds it has taken. The clients get at least as many before the next collection. */
-    private long collect(MemoryPoolMXBean old) {
+    /** Less is not worth a pause. */
+    private long gainBytesMin() {
+        return Math.max(GAIN_BYTES_MIN, liveBytes / 8);
+    }
+
+    private boolean mayShrink(MemoryPoolMXBean old) {
+        MemoryUsage usage = old.getUsage();
+        return usage.getCommitted() - Math.max(usage.getInit(), liveBytes) >= gainBytesMin();
+    }
+
+    private void collect(MemoryPoolMXBean old) {
         HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         options.setVMOption("MinHeapFreeRatio", "0");
         options.setVMOption("MaxHeapFreeRatio", "5");
-        long startNanos = System.nanoTime();
-        System.gc();
-        liveBytes = old.getUsage().getUsed();
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        int steps = 0;
+        do {
+            System.gc();
+            liveBytes = old.getUsage().getUsed();
+            processBytes = usedBytes();
+        } while (++steps < SHRINK_STEPS && processBytes > boundBytes - MARGIN_BYTES * 3 / 4 && mayShrink(old));
     }
 }
