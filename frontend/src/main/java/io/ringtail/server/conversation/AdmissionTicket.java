@@ -22,7 +22,10 @@ final class AdmissionTicket {
     private static final int ADVANCE_BYTES = 2 * SharedReceiveBuffer.SIZE;
 
     private enum Place {
+        /** It has read all that its client had sent. */
         IN_LINE,
+        /** Its socket has more. */
+        IN_LINE_WITH_MORE,
         /** It has not read since its wait. */
         ADMITTED,
         PASSED
@@ -30,6 +33,7 @@ final class AdmissionTicket {
 
     private final AdmissionControl control;
     private final Runnable resume;
+    private final Runnable admit = this::admit;
 
     private AdmissionWindow window;
     private long chargedBytes;
@@ -48,7 +52,7 @@ final class AdmissionTicket {
     }
 
     boolean isWaiting() {
-        return place == Place.IN_LINE;
+        return place == Place.IN_LINE || place == Place.IN_LINE_WITH_MORE;
     }
 
     private boolean isLeased() {
@@ -82,13 +86,20 @@ final class AdmissionTicket {
         if (begunBytes > 2 * PEEK_BYTES || control.isOpen(window)) {
             return true;
         }
-        place = Place.IN_LINE;
+        place = begunBytes >= PEEK_BYTES ? Place.IN_LINE_WITH_MORE : Place.IN_LINE;
         leaseEndPeriod = 0;
-        control.await(window, () -> admitted(begunBytes >= PEEK_BYTES));
+        control.await(window, admit);
         return false;
     }
 
-    private void admitted(boolean hasMoreToRead) {
+    void close() {
+        window.line.remove(admit);
+        place = Place.PASSED;
+        charge(0, false);
+    }
+
+    private void admit() {
+        boolean hasMoreToRead = place == Place.IN_LINE_WITH_MORE;
         place = hasMoreToRead ? Place.ADMITTED : Place.PASSED;
         leaseEndPeriod = hasMoreToRead ? window.period() + LEASE_PERIODS : 0;
         resume.run();

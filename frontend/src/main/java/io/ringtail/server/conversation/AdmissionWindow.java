@@ -1,6 +1,6 @@
 package io.ringtail.server.conversation;
 
-import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 
 /**
  * The work that one kind of connection has under way, and the line of connections that wait to begin theirs. Confined
@@ -19,7 +19,7 @@ final class AdmissionWindow {
     }
 
     /** Each step admits one connection. */
-    final ArrayDeque<Runnable> line = new ArrayDeque<>();
+    final LinkedHashSet<Runnable> line = new LinkedHashSet<>();
 
     private final Charges pinned = new Charges();
     private final Charges current = new Charges();

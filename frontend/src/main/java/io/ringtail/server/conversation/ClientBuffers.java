@@ -1,5 +1,7 @@
 package io.ringtail.server.conversation;
 
+import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineBuffers;
 import io.ringtail.server.loop.RateLimitedLog;
@@ -145,16 +147,25 @@ final class ClientBuffers {
                 + input.undecodedBytes();
         long bytes = held + tableBytes + ofJobs.spareBytes() + output.spareBytes();
         // The decoder asks before it grows for one request, but not for many requests behind one that waits.
-        boolean hasGrown = held > heldBytes || (input.decoder.capacityBytes() > decoderBytes && owner.isBehind());
+        boolean pilesUp = input.decoder.capacityBytes() > decoderBytes && owner.isBehind();
+        boolean hasGrown = held > heldBytes || pilesUp;
         decoderBytes = owner.isBehind() ? input.decoder.capacityBytes() : 0;
         heldBytes = held;
         loop.memory.add(bytes - countedBytes);
         countedBytes = bytes;
-        if (hasGrown
-                && !loop.clientMemory.budget().hasRoomFor(0)
-                && !loop.clientMemory.hasLargestGiveWay(
+        MemoryBudget budget = loop.clientMemory.budget();
+        if (!hasGrown || budget.hasRoomFor(0)) {
+            return;
+        }
+        // A client of another loop gives way too late if thousands of sockets are read meanwhile.
+        boolean isUrgent = pilesUp
+                && input.bufferedBytes() > Arrivals.BYTES_MAX
+                && !loop.admission.hasFewConnections()
+                && !budget.hasRoomFor(-budget.limitBytes() / 16);
+        if (isUrgent
+                || !loop.clientMemory.hasLargestGiveWay(
                         session, session.connection().heldBytes())) {
-            giveWay(loop.clientMemory.budget().refusal(0));
+            giveWay(budget.refusal(0));
         }
     }
 
@@ -180,6 +191,12 @@ final class ClientBuffers {
                 output.countedBytes(),
                 loop.clientMemory.budget().limitBytes());
         owner.end();
+        // The loop hears of the closing only after it has read all other sockets.
+        release();
+        if (pipeline.state() != JobState.READY) {
+            input.decoder.release();
+            input.trim();
+        }
     }
 
     /** The client is gone, and nothing is counted for it any more. */

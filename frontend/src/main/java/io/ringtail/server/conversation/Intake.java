@@ -118,6 +118,6 @@ final class Intake {
     }
 
     void close() {
-        ticket.charge(0, false);
+        ticket.close();
     }
 }
