@@ -21,7 +21,7 @@ class FullHeapTest {
 
         public static void main(String[] arguments) throws InterruptedException {
             NodeThreads.start("leaking", () -> {
-                new Scanner(System.in, StandardCharsets.UTF_8).hasNext();
+                var _ = new Scanner(System.in, StandardCharsets.UTF_8).hasNext();
                 while (true) {
                     leaked = new Object[] {leaked, new byte[1024]};
                 }
