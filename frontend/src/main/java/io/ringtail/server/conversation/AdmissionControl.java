@@ -12,6 +12,8 @@ import java.util.function.BooleanSupplier;
  *   <li>Short requests have a window of their own, so they do not wait behind pipelines and large values.
  *   <li>The windows shrink as the budget fills, and close before it is full. If the clients free nothing for two
  *       seconds, the windows open a little, and {@code ClientMemory} has the largest clients give way.
+ *   <li>While memory is short, half-read requests and transactions are finished a few at a time, before new ones
+ *       begin. If all of them grew together, none might reach its end.
  * </ol>
  */
 final class AdmissionControl {
@@ -26,10 +28,14 @@ final class AdmissionControl {
 
     private static final int PERIOD_MILLIS = 100;
     private static final int PATIENCE_PERIODS = 20;
+    /** For so long the reserve is spent slowly, because clients that have stopped may only be overloaded. */
+    private static final int RESERVE_PERIODS = 100;
+
     private static final int LOOK_MILLIS = 10;
 
     final AdmissionWindow ofShort = new AdmissionWindow();
     final AdmissionWindow ofLong = new AdmissionWindow();
+    final AdmissionWindow ofBegun = new AdmissionWindow();
 
     private final LoopTurns turns;
     private final MemoryBudget budget;
@@ -73,22 +79,29 @@ final class AdmissionControl {
         return window.line.isEmpty() && hasRoom(window);
     }
 
+    /** Whether half-read requests have to take turns. */
+    boolean isMemoryShort() {
+        return freeBytes(ofLong) <= 0 || !ofBegun.line.isEmpty();
+    }
+
     private boolean hasRoom(AdmissionWindow window) {
         if (hasFewConnections()) {
             return true;
         }
         long freeBytes = freeBytes(window);
-        if (freeBytes <= 0 && periodsWithoutMemory < PATIENCE_PERIODS) {
+        if (window != ofBegun && freeBytes <= 0 && periodsWithoutMemory < PATIENCE_PERIODS) {
             return false;
         }
-        if (window == ofLong && turns.data.execution().isCongested()) {
+        if (window == ofLong
+                && (!ofBegun.line.isEmpty() || turns.data.execution().isCongested())) {
             return false;
         }
         // With more under way, a crowd's requests would outlive young collections and the timeouts of replicas.
         boolean isCrowd = window.connectionCount() + window.line.size() >= fewConnections;
         long allowed = isCrowd ? Math.min(WINDOW_BYTES, freeBytes / 16) : freeBytes / 3;
         // A line of clients that stop half way has to move faster than their charges expire.
-        long widened = Math.min(window.stalledBytes() * shares, budget.workingBytes() / 8);
+        boolean sparesReserve = freeBytes <= 0 && periodsWithoutMemory < RESERVE_PERIODS;
+        long widened = sparesReserve ? 0 : Math.min(window.stalledBytes() * shares, budget.workingBytes() / 8);
         return window.bytes() * shares < Math.max(WINDOW_BYTES_MIN, allowed) + widened;
     }
 
@@ -99,7 +112,7 @@ final class AdmissionControl {
 
     /** Without a reserve, with which the admitted connections finish their work. */
     private long freeBytes(AdmissionWindow window) {
-        long reserve = budget.workingBytes() / (window == ofLong ? 3 : 6);
+        long reserve = budget.workingBytes() / (window == ofShort ? 6 : 3);
         return budget.limitBytes() - budget.occupiedBytes() - reserve;
     }
 
@@ -109,6 +122,7 @@ final class AdmissionControl {
             periodMillis = turns.turnMillis();
             ofShort.nextPeriod();
             ofLong.nextPeriod();
+            ofBegun.nextPeriod();
             boolean isStuck = freeBytes(ofLong) <= 0 && (freeBytes(ofShort) <= 0 || !isPaused.getAsBoolean());
             periodsWithoutMemory = isStuck ? periodsWithoutMemory + 1 : 0;
         }
@@ -121,7 +135,7 @@ final class AdmissionControl {
 
     /** Work has ended, so the next connections in line may have room. */
     void maybeAdmit() {
-        if (!admitsSoon && (isDue(ofShort) || isDue(ofLong))) {
+        if (!admitsSoon && (isDue(ofShort) || isDue(ofBegun) || isDue(ofLong))) {
             admitsSoon = true;
             turns.backlog.add(admit);
         }
@@ -137,6 +151,7 @@ final class AdmissionControl {
             periodsWithoutMemory = 0;
         }
         admitFrom(ofShort);
+        admitFrom(ofBegun);
         admitFrom(ofLong);
         maybeAdmit();
     }
@@ -151,7 +166,7 @@ final class AdmissionControl {
 
     /** Charges expire and other threads free memory without telling this loop. */
     private void lookSoon() {
-        if (!looksSoon && !(ofShort.line.isEmpty() && ofLong.line.isEmpty())) {
+        if (!looksSoon && !(ofShort.line.isEmpty() && ofBegun.line.isEmpty() && ofLong.line.isEmpty())) {
             looksSoon = true;
             turns.schedule(look, LOOK_MILLIS);
         }

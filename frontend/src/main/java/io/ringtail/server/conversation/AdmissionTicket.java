@@ -6,8 +6,8 @@ import io.ringtail.server.loop.SharedReceiveBuffer;
  * One connection's place in the {@link AdmissionControl}: whether it may run requests, and how much it may read.
  * Confined to the event loop.
  *
- * <p>Invariant: a connection begins to wait only while it holds little. A connection with more goes on, because only
- * the end of its request or transaction frees that memory. While the window is closed it reads hardly beyond that end.
+ * <p>A connection begins to wait while it holds little, unless memory is short. A connection with more goes on, because
+ * only the end of its request or transaction frees that memory. While others wait, it reads hardly beyond that end.
  */
 final class AdmissionTicket {
     /** What a connection reads to learn that it has requests. A prime, so that it seldom ends where a request does. */
@@ -56,7 +56,10 @@ final class AdmissionTicket {
     }
 
     private boolean isLeased() {
-        return place == Place.ADMITTED || (window.period() < leaseEndPeriod && !control.isOverrun());
+        return place == Place.ADMITTED
+                || (window.period() < leaseEndPeriod
+                        && !control.isOverrun()
+                        && (window == control.ofBegun || !control.isMemoryShort()));
     }
 
     boolean readsFreely() {
@@ -78,12 +81,19 @@ final class AdmissionTicket {
             return true;
         }
         AdmissionWindow wanted = begunBytes <= SHORT_BYTES ? control.ofShort : control.ofLong;
+        boolean mayPass = true;
+        if (begunBytes <= 2 * PEEK_BYTES) {
+            mayPass = control.isOpen(wanted);
+        } else if (control.isMemoryShort()) {
+            wanted = control.ofBegun;
+            mayPass = (window == wanted && chargedBytes > 0) || control.isOpen(wanted);
+        }
         if (wanted != window) {
             window.charge(chargedPeriod, -chargedBytes);
             wanted.charge(chargedPeriod, chargedBytes);
             window = wanted;
         }
-        if (begunBytes > 2 * PEEK_BYTES || control.isOpen(window)) {
+        if (mayPass) {
             return true;
         }
         place = begunBytes >= PEEK_BYTES ? Place.IN_LINE_WITH_MORE : Place.IN_LINE;
