@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FullHeapTest {
+class DyingServerTest {
     /** A server with one more thread, which fills the heap for good when the standard input ends. */
     static final class LeakingServer {
         static Object[] leaked = {};
