@@ -84,6 +84,9 @@ public interface SimulatedNode {
     /** What has to be none when nobody asks for anything: calls pending, locks held, sessions. */
     Map<String, Long> leftovers();
 
+    /** Whether each of its loops has a link to every other member, and takes none for down. */
+    boolean reachesAll();
+
     /** For each name of {@link #contents} that has a stamp, the position of that stamp. */
     Map<String, Integer> stampPositions();
 

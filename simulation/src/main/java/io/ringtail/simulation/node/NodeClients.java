@@ -146,7 +146,7 @@ final class NodeClients {
         };
     }
 
-    private DataLoop data() {
+    DataLoop data() {
         DataLoop known = opened;
         if (known == null) {
             throw new IllegalStateException("the loop is not open");

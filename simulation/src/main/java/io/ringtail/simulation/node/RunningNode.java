@@ -526,6 +526,11 @@ final class RunningNode implements SimulatedNode {
     }
 
     @Override
+    public boolean reachesAll() {
+        return loops.stream().allMatch(loop -> loop.data().reachesAll());
+    }
+
+    @Override
     public boolean hasAmnesia() {
         return store.mayHaveForgotten();
     }

@@ -139,6 +139,8 @@ final class AgingCluster implements AutoCloseable {
         }
         Map<String, Long> left = new TreeMap<>(node.leftovers());
         left.put("hints", node.hintCount());
+        // Until a link is up again, another node stands in for its member in a sloppy keyspace.
+        left.put("links", node.reachesAll() ? 0L : 1L);
         left.values().removeIf(count -> count == 0);
         return List.copyOf(left.keySet());
     }
