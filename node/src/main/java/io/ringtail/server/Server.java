@@ -16,6 +16,7 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.data.NativeCode;
+import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.Metrics;
@@ -160,6 +161,7 @@ public final class Server implements AutoCloseable {
         }
         listener.serve();
         services.metrics().collectorPauses.start();
+        services.metrics().longTurns.start(watch -> NodeThreads.startDispensable("turn-watch", watch));
         upkeep.start(listener);
         if (tlsPort() != 0) {
             LOG.info("clients are served with TLS on port {}", tlsPort());
@@ -223,6 +225,7 @@ public final class Server implements AutoCloseable {
             return;
         }
         services.metrics().collectorPauses.stop();
+        services.metrics().longTurns.stop();
         upkeep.stopping();
         listener.dismissClients();
         upkeep.close();

@@ -1,7 +1,7 @@
 package io.ringtail.server.conversation;
 
 import io.netty.channel.EventLoop;
-import io.ringtail.server.command.service.DataSource;
+import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.loop.EventLoopLoop;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Backpressure {
     private final EventLoop loop;
-    private final DataSource data;
+    private final Services services;
     private final WriteGate gate;
     private final CurrentTurn turns;
     private final Backlog backlog;
@@ -24,9 +24,9 @@ final class Backpressure {
     /** Short pauses add up until they are worth a timer. */
     private long owedNanos;
 
-    Backpressure(EventLoop loop, DataSource data, WriteGate gate, CurrentTurn turns, Backlog backlog) {
+    Backpressure(EventLoop loop, Services services, WriteGate gate, CurrentTurn turns, Backlog backlog) {
         this.loop = loop;
-        this.data = data;
+        this.services = services;
         this.gate = gate;
         this.turns = turns;
         this.backlog = backlog;
@@ -36,9 +36,11 @@ final class Backpressure {
         if (gate.isClosed()) {
             return;
         }
-        owedNanos += gate.takePassed() ? data.throttleNanos() : 0;
+        owedNanos += gate.takePassed() ? services.data().throttleNanos() : 0;
         long millis = TimeUnit.NANOSECONDS.toMillis(owedNanos);
         if (millis > 0) {
+            services.metrics().writePauseMillis.add(millis);
+            services.latencyEvents().record("write-pause", owedNanos);
             owedNanos = 0;
             gate.close();
             EventLoopLoop.schedule(loop, open, millis);

@@ -16,6 +16,7 @@ import io.ringtail.server.loop.BusyPoll;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.messaging.PostOffice;
+import io.ringtail.server.metrics.TurnTimer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -95,6 +96,7 @@ final class LoopTurns implements Turns, CurrentTurn {
     private final Map<Object, LongConsumer> secondListeners = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> pushedTo = new ArrayDeque<>();
     private final AtomicLong busyNanos;
+    private final TurnTimer timer;
     private @Nullable BusyPoll poll;
     private boolean inTurn;
     private int iterations;
@@ -110,11 +112,12 @@ final class LoopTurns implements Turns, CurrentTurn {
         execution = data.execution();
         post = services.messaging().openLoop(loop, this::beginTurn, data.links());
         busyNanos = services.metrics().newLoop();
+        timer = services.metrics().longTurns.newTimer();
         dispatcher = new Dispatcher(services, execution);
         turnNanosMax = services.data().turnNanosMax();
         arrivals = new Arrivals(loop, dispatcher.ahead(), dispatcher.section(), this);
         backlog = new Backlog(loop, this);
-        backpressure = new Backpressure(loop, services.data(), dispatcher.writeGate(), this, backlog);
+        backpressure = new Backpressure(loop, services, dispatcher.writeGate(), this, backlog);
     }
 
     @Override
@@ -149,6 +152,7 @@ final class LoopTurns implements Turns, CurrentTurn {
             inTurn = true;
             turnMillis = services.data().wallMillis();
             turnNanos = System.nanoTime();
+            timer.begin(turnNanos);
             ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endIteration);
         }
     }
@@ -302,6 +306,11 @@ final class LoopTurns implements Turns, CurrentTurn {
         // After a long turn the next one is likely to be long too, and other nodes would be idle meanwhile.
         data.flush(took < turnNanosMax);
         services.latencyEvents().record("eventloop", took);
+        timer.end(turnNanos + took);
+        if (inTurn) {
+            // A client that was answered has begun the next turn already.
+            timer.begin(turnNanos + took);
+        }
         busyNanos.setRelease(busyNanos.getPlain() + took);
         if (poll != null) {
             // A turn that waits for other nodes or for the disk leaves the core to them.

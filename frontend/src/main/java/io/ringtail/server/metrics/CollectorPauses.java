@@ -5,6 +5,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -21,16 +22,28 @@ public final class CollectorPauses {
         private static final Totals NONE = new Totals(0, 0, 0);
     }
 
+    /** ZGC and Shenandoah report their concurrent work as cycles, apart from their pauses. */
+    private static final List<GarbageCollectorMXBean> PAUSING = ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .filter(collector -> !collector.getName().endsWith("Cycles"))
+            .toList();
+
     private final List<NotificationEmitter> collectors = new ArrayList<>();
     private final NotificationListener listener = (notification, _) -> told(notification);
     private Totals totals = Totals.NONE;
 
+    /** The time of all pauses so far. It is up to date as soon as a pause ends. */
+    static long nanosOfProcess() {
+        long millis = 0;
+        for (int i = 0; i < PAUSING.size(); i++) {
+            millis += PAUSING.get(i).getCollectionTime();
+        }
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
     /** Counts from now until {@link #stop}. */
     public synchronized void start() {
-        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            // ZGC and Shenandoah report their concurrent work as cycles, apart from their pauses.
-            if (collector instanceof NotificationEmitter emitter
-                    && !collector.getName().endsWith("Cycles")) {
+        for (GarbageCollectorMXBean collector : PAUSING) {
+            if (collector instanceof NotificationEmitter emitter) {
                 emitter.addNotificationListener(listener, null, null);
                 collectors.add(emitter);
             }

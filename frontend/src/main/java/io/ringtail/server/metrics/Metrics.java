@@ -48,6 +48,10 @@ public final class Metrics {
     public final HotKeys hotKeys = new HotKeys();
     public final Traffic traffic = new Traffic();
     public final CollectorPauses collectorPauses = new CollectorPauses();
+    public final LongTurns longTurns = new LongTurns();
+
+    /** How long event loops have made writers wait for flushes or syncs. */
+    public final LongAdder writePauseMillis = new LongAdder();
     /** Null unless a keyspace evicts by use. */
     public volatile @Nullable RecentUse recentUse;
     /** This node's share of each keyspace that evicts, by prefix, as last measured. */
@@ -170,6 +174,8 @@ public final class Metrics {
         hotKeys.clear();
         traffic.resetSlots();
         collectorPauses.reset();
+        longTurns.reset();
+        writePauseMillis.reset();
         for (LongAdder adder : List.of(
                 connectionsReceived,
                 connectionsRejected,

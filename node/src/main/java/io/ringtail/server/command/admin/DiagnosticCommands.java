@@ -20,6 +20,8 @@ import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.metrics.LatencyEvents;
 import io.ringtail.server.metrics.LatencyHistogram;
+import io.ringtail.server.metrics.LongTurn;
+import io.ringtail.server.metrics.LongTurns;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -117,6 +119,11 @@ final class DiagnosticCommands {
             text.append(event.name()).append(": ").append(samples.size()).append(" slow events, ")
                     .append(Math.round(mean)).append(" ms on average, ")
                     .append(event.maxMillis()).append(" ms at worst.\n");
+        }
+        List<LongTurn> turns = services.metrics().longTurns.latest();
+        if (!turns.isEmpty()) {
+            text.append("The last turns of over " + LongTurns.LONG_MILLIS + " ms:\n");
+            turns.forEach(turn -> text.append(turn.describe()));
         }
         call.reply().verbatim("txt", text.toString());
     }

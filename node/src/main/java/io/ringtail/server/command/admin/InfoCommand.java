@@ -19,6 +19,7 @@ import io.ringtail.server.config.Settings;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.metrics.CollectorPauses;
 import io.ringtail.server.metrics.LatencyHistogram;
+import io.ringtail.server.metrics.LongTurn;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.NodeUse;
 import io.ringtail.server.security.Account;
@@ -28,6 +29,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -305,6 +307,11 @@ final class InfoCommand {
                 .add("block_cache_hits", data.cacheHits())
                 .add("block_cache_misses", data.cacheMisses())
                 .add("cold_reads", metrics.coldReads.sum())
+                .add("long_turns", Arrays.stream(LongTurn.Cause.values())
+                        .map(cause -> cause.word() + "=" + metrics.longTurns.count(cause))
+                        .collect(Collectors.joining(",")))
+                .add("long_turn_max_millis", metrics.longTurns.longestMillis())
+                .add("write_pause_millis", metrics.writePauseMillis.sum())
                 .add("total_error_replies", metrics.errors.total())
                 .add("acl_access_denied_auth", services.security().log().count("auth"))
                 .add("acl_access_denied_cmd", services.security().log().count("command"))
