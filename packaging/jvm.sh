@@ -19,6 +19,8 @@ shared_flags=(-XX:+UseSerialGC)
 shared_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching)
 # Many survivors move to the old generation soon. Else each collection copies megabytes of a script's tables again.
 shared_flags+=(-XX:TargetSurvivorRatio=10)
+# A full collection gives memory back at once, and not over the next four.
+shared_flags+=(-XX:-ShrinkHeapInSteps)
 # Else the classes that the first minutes load cause a full collection, which stops all clients for 60 ms.
 shared_flags+=(-XX:MetaspaceSize=128m)
 # The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.

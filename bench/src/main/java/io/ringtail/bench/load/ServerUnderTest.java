@@ -36,6 +36,7 @@ public final class ServerUnderTest implements Closeable {
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "-XX:+UseSerialGC",
             "-XX:TargetSurvivorRatio=10",
+            "-XX:-ShrinkHeapInSteps",
             "-XX:MetaspaceSize=128m",
             "-XX:InlineSmallCode=500",
             "-XX:MaxInlineLevel=5",
@@ -64,7 +65,7 @@ public final class ServerUnderTest implements Closeable {
     private final int port;
     private final TemporaryDirectory directory;
     private final Path output;
-    private Process process;
+    private volatile Process process;
 
     /**
      * @param program the words that start it

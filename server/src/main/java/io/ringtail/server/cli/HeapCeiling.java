@@ -9,9 +9,9 @@ import java.lang.management.MemoryUsage;
 import java.util.function.IntSupplier;
 
 /**
- * Keeps a server with many connections within the memory that {@code docs/sizing.md} plans for it. The Serial collector
- * fills the whole heap with garbage before it collects the old generation. But sockets, TLS and unsent replies take
- * memory outside of the heap. So this collects earlier when the process nears its bound, and has the heap shrink.
+ * Keeps a server within the memory that {@code docs/sizing.md} plans for it. The Serial collector fills the whole heap
+ * with garbage before it collects the old generation. But the store, sockets, TLS and unsent replies take memory
+ * outside of the heap. So this collects earlier when the process nears its bound, and has the heap shrink.
  *
  * <p>Only for a process that is a server and nothing else. Confined to its own thread.
  */
@@ -29,8 +29,6 @@ final class HeapCeiling {
 
     private static final int MANY_CONNECTIONS = 128;
     private static final long GAIN_BYTES_MIN = 8L << 20;
-    /** The JVM shrinks the heap in so many steps, one at each collection. */
-    private static final int SHRINK_STEPS = 4;
 
     private static final long LOOK_MILLIS = 25;
     private static final long IDLE_MILLIS = 500;
@@ -60,17 +58,15 @@ final class HeapCeiling {
     }
 
     private long look() {
-        if (connectionCount.getAsInt() < MANY_CONNECTIONS) {
-            return IDLE_MILLIS;
-        }
         long usedBytes = usedBytes();
         if (usedBytes < boundBytes - MARGIN_BYTES) {
-            return LOOK_MILLIS;
+            boolean isFar = usedBytes < boundBytes - 3 * MARGIN_BYTES && connectionCount.getAsInt() < MANY_CONNECTIONS;
+            return isFar ? IDLE_MILLIS : LOOK_MILLIS;
         }
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals("Tenured Gen")) {
                 // What was alive at the last collection may be garbage now.
-                if (mayShrink(pool) || usedBytes - processBytes >= gainBytesMin()) {
+                if (mayShrink(pool, usedBytes - processBytes >= gainBytesMin() ? 0 : liveBytes)) {
                     collect(pool);
                 }
                 return LOOK_MILLIS;
@@ -88,20 +84,17 @@ final class HeapCeiling {
         return Math.max(GAIN_BYTES_MIN, liveBytes / 8);
     }
 
-    private boolean mayShrink(MemoryPoolMXBean old) {
+    private boolean mayShrink(MemoryPoolMXBean old, long keptBytes) {
         MemoryUsage usage = old.getUsage();
-        return usage.getCommitted() - Math.max(usage.getInit(), liveBytes) >= gainBytesMin();
+        return usage.getCommitted() - Math.max(usage.getInit(), keptBytes) >= gainBytesMin();
     }
 
     private void collect(MemoryPoolMXBean old) {
         HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         options.setVMOption("MinHeapFreeRatio", "0");
         options.setVMOption("MaxHeapFreeRatio", "5");
-        int steps = 0;
-        do {
-            System.gc();
-            liveBytes = old.getUsage().getUsed();
-            processBytes = usedBytes();
-        } while (++steps < SHRINK_STEPS && processBytes > boundBytes - MARGIN_BYTES * 3 / 4 && mayShrink(old));
+        System.gc();
+        liveBytes = old.getUsage().getUsed();
+        processBytes = usedBytes();
     }
 }
