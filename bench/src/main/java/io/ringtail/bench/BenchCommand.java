@@ -10,6 +10,7 @@ import io.ringtail.bench.load.TlsBenchCommand;
 import io.ringtail.bench.mixes.CoresCommand;
 import io.ringtail.bench.mixes.DiskCommand;
 import io.ringtail.bench.mixes.FollowCommand;
+import io.ringtail.bench.mixes.GrowthCommand;
 import io.ringtail.bench.mixes.LargeCommand;
 import io.ringtail.bench.mixes.LatencyCommand;
 import io.ringtail.bench.mixes.LoadCommand;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Option;
             SearchBenchCommand.class,
             VectorBenchCommand.class,
             LoadingCommand.class,
+            GrowthCommand.class,
             TrainCommand.class,
             PresetMixes.HashSizes.class,
             PresetMixes.Sets.class,

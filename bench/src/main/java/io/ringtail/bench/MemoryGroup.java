@@ -53,8 +53,7 @@ public final class MemoryGroup implements Closeable {
     }
 
     private static MemoryGroup limited(Path parent, String file, long limitBytes) throws IOException {
-        MemoryGroup made = new MemoryGroup(Files.createDirectory(
-                parent.resolve("ringtail-bench-" + ProcessHandle.current().pid())));
+        MemoryGroup made = new MemoryGroup(Files.createTempDirectory(parent, "ringtail-bench-"));
         try {
             Files.writeString(made.directory.resolve(file), Long.toString(limitBytes));
             return made;

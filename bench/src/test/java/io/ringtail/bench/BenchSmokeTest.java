@@ -98,6 +98,14 @@ class BenchSmokeTest {
     }
 
     @Test
+    void aCollectionGrowsAndOutlivesAKill() {
+        Run run = bench("growth", "--only", "sorted-set", "--fill", "0.002", "--no-group");
+
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^sorted-set +Ringtail +[1-9]");
+    }
+
+    @Test
     void sizesOfTreesAreCompared() {
         Run run = bench("type-sizes", "--large", "2000", "--passed", "100", "--waiting", "10", "--rounds", "10");
         assertThat(run.code).as(run.output).isZero();

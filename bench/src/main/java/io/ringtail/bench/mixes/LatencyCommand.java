@@ -3,7 +3,9 @@ package io.ringtail.bench.mixes;
 import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.Info;
+import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,6 +46,15 @@ public final class LatencyCommand extends Subcommand {
     @Option(names = "--plot", paramLabel = "FILE", description = "the SVG file that is written after each mix")
     private Path plot = Path.of("latency.svg");
 
+    @Option(
+            names = "--share-of-peer",
+            paramLabel = "SHARE",
+            description = "give only Ringtail a load, and make it this share of the fastest peer's highest rate")
+    private @Nullable Double shareOfPeer;
+
+    @Option(names = "--rate", paramLabel = "OPS", description = "give each system so many operations a second")
+    private @Nullable Double givenRate;
+
     private final Map<String, String> versions = new LinkedHashMap<>();
     private final List<LatencyRow> rows = new ArrayList<>();
 
@@ -57,6 +70,14 @@ public final class LatencyCommand extends Subcommand {
                 .toList();
         List<Mix> mixes = options.mixes(builtIn, builtIn, plan.pipelines());
         List<Contestant> contestants = options.takePlaces(this::progress);
+        if (shareOfPeer != null) {
+            requireWithin("--share-of-peer", shareOfPeer, 0.001, 1);
+            if (givenRate != null || contestants.stream().noneMatch(Contestant::isPeer)) {
+                throw new IllegalArgumentException("--share-of-peer needs a peer, and no --rate");
+            }
+        } else if (givenRate != null) {
+            requireWithin("--rate", givenRate, 1, 10_000_000);
+        }
         List<String> failures = new ArrayList<>();
         for (Mix mix : mixes) {
             try {
@@ -95,11 +116,40 @@ public final class LatencyCommand extends Subcommand {
                 measured.addAll(measure(plan, mix, contestants, rates));
                 system.resume();
             }
-            double rate = Collections.min(rates) / 2;
+            if (shareOfPeer != null && contestant.isPeer()) {
+                return measured;
+            }
+            double rate = rateOf(contestants, rates);
             Trial.OnSchedule run = trial.onSchedule(pipeline, rate, seconds);
             measured.addFirst(new LatencyRow(mix.name(), contestant.name(), highestRate, rate, run));
             progress(measured.getFirst().line().strip());
+            if (!contestant.isPeer()) {
+                tellLongTurns(system);
+            }
             return measured;
+        }
+    }
+
+    private double rateOf(List<Contestant> contestants, List<Double> highestRates) {
+        if (shareOfPeer != null) {
+            return shareOfPeer
+                    * IntStream.range(0, contestants.size())
+                            .filter(i -> contestants.get(i).isPeer())
+                            .mapToDouble(highestRates::get)
+                            .max()
+                            .orElseThrow();
+        }
+        return givenRate != null ? givenRate : Collections.min(highestRates) / 2;
+    }
+
+    private void tellLongTurns(SystemUnderTest system) throws IOException {
+        for (ServerUnderTest server : system.servers()) {
+            if (server.request("LATENCY", "DOCTOR") instanceof Reply.Bulk report) {
+                report.text()
+                        .lines()
+                        .filter(line -> !line.startsWith("No event"))
+                        .forEach(this::progress);
+            }
         }
     }
 }

@@ -33,12 +33,14 @@ final class Template {
     private record Numbered(byte[] prefix, ToLongFunction<Draws> number, int digitsMin, byte[] suffix)
             implements Piece {}
 
+    private final String source;
     private final Piece[] pieces;
     private final int commandCount;
     private final int sizeMax;
 
     /** @throws IllegalArgumentException when a command is empty or a placeholder is wrong */
     Template(String text) {
+        source = text;
         List<Piece> parsed = new ArrayList<>();
         String[] commands = text.split(";", -1);
         for (String command : commands) {
@@ -147,6 +149,11 @@ final class Template {
             case Text text -> FRAME_BYTES_MAX + text.size;
             case Numbered word -> FRAME_BYTES_MAX + word.prefix.length + DIGITS_MAX + word.suffix.length;
         };
+    }
+
+    @Override
+    public String toString() {
+        return source;
     }
 
     int commandCount() {

@@ -1,0 +1,69 @@
+package io.ringtail.bench.mixes;
+
+import io.ringtail.bench.load.ServerUnderTest;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** The most memory and commit log that any of some servers has had, as seen from outside. Guarded by itself. */
+final class PeakUse implements AutoCloseable {
+    private static final long LOOK_MILLIS = 100;
+
+    private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor();
+    private double memoryMegabytes = Double.NaN;
+    private double logMegabytes = Double.NaN;
+
+    PeakUse(List<ServerUnderTest> servers) {
+        var unused =
+                looker.scheduleWithFixedDelay(() -> servers.forEach(this::look), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The bytes that a server's process has given to the disk; NaN where the system does not tell. */
+    static double writtenBytes(ServerUnderTest server) throws IOException {
+        Path file = Path.of("/proc/" + server.pid() + "/io");
+        List<String> lines = Files.isReadable(file) ? Files.readAllLines(file) : List.of();
+        return lines.stream()
+                .filter(line -> line.startsWith("write_bytes:"))
+                .mapToDouble(line -> Double.parseDouble(line.replaceAll("[^0-9]", "")))
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+
+    private synchronized void look(ServerUnderTest server) {
+        File[] segments = server.directory().resolve("log").toFile().listFiles();
+        if (segments != null) {
+            logMegabytes = greater(
+                    logMegabytes,
+                    Arrays.stream(segments).mapToLong(File::length).sum() / 1e6);
+        }
+        try {
+            memoryMegabytes = greater(memoryMegabytes, server.anonymousMegabytes());
+        } catch (IOException processWasKilled) {
+            return;
+        }
+    }
+
+    private static double greater(double known, double seen) {
+        return Double.isNaN(known) || seen > known ? seen : known;
+    }
+
+    synchronized double memoryMegabytes() {
+        return memoryMegabytes;
+    }
+
+    /** NaN for a peer. */
+    synchronized double logMegabytes() {
+        return logMegabytes;
+    }
+
+    @Override
+    public void close() {
+        looker.close();
+    }
+}
