@@ -8,11 +8,9 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.resident.Residents;
-import io.ringtail.engine.resident.Residents.Maintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +30,6 @@ final class Flusher {
     private static final long RETRY_MILLIS = 1000;
     /** How often the growth of the log is looked at. */
     private static final long LOOK_MILLIS = 500;
-
-    /** About what a step of write-back or packing handles. */
-    private static final long RESIDENTS_STEP_BYTES = 128 << 10;
-
-    /** A write-back that nobody waits for rests so many times as long as it works, but no longer than the maximum. */
-    private static final int REST = 9;
-
-    private static final long REST_NANOS_MAX = 3_000_000;
 
     /** A rewrite of the log pays only if it leaves at most this part of it. */
     private static final int REWRITTEN_SHARE = 3;
@@ -102,7 +92,7 @@ final class Flusher {
             if (flushed) {
                 noteFlushed();
             }
-            return maintainResidents() || flushed || finished;
+            return followWriteBacks() || flushed || finished;
         } catch (IOException e) {
             noteFailure(e);
             return true;
@@ -124,28 +114,14 @@ final class Flusher {
         return finished;
     }
 
-    /** One step of write-back or eviction; whether more may be due. */
-    private boolean maintainResidents() throws IOException {
-        DiskPressure pressure = admission.pressure();
-        try {
-            long begunNanos = nanos.getAsLong();
-            boolean rests = rest.wantsWriteBack();
-            Maintenance left = residents.maintain(pressure != null && pressure.isShort(), rests);
-            if (rests && left == Maintenance.DONE) {
-                rest.writtenBack();
-                return true;
-            }
-            if (left == Maintenance.PACED
-                    && options.threads() != null
-                    && memtables.view().full.isEmpty()) {
-                LockSupport.parkNanos(Math.min(REST_NANOS_MAX, REST * (nanos.getAsLong() - begunNanos)));
-            } else {
-                ThreadNice.courtesy().worked(RESIDENTS_STEP_BYTES);
-            }
-            return left != Maintenance.DONE;
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+    /** Lets the log go that resident trees do not need any more. Returns whether that has made a flush due. */
+    private boolean followWriteBacks() throws IOException {
+        if (rest.wantsWriteBack() && residents.areWrittenBack()) {
+            rest.writtenBack();
+            return true;
         }
+        installer.maybeReleaseLog();
+        return false;
     }
 
     private void flushAllHere() throws IOException {
@@ -203,8 +179,9 @@ final class Flusher {
                         noteFlushed();
                         admission.lookAtDisk();
                         memtables.prepareSpare();
+                        context.maintainers().keeping().wake();
                     }
-                    hasWork |= maintainResidents();
+                    hasWork |= followWriteBacks();
                 }
             } catch (IOException e) {
                 noteFailure(e);
@@ -229,9 +206,15 @@ final class Flusher {
             }
             long usedBytes = view.active.memtable.usedBytes();
             long logBytesMax = options.logBytesMax(usedBytes);
-            needsFlush = logBytes - logBytesBefore >= logBytesMax && view.full.isEmpty();
+            long replayNanos =
+                    context.log().replayNanos() - context.log().lastRestart().replayNanos();
+            long replayNanosMax = ReplayCost.allowedNanos(options) - ReplayCost.extraNanosOf(view.active.memtable);
+            needsFlush =
+                    (logBytes - logBytesBefore >= logBytesMax || replayNanos >= replayNanosMax) && view.full.isEmpty();
             if (needsFlush
                     && usedBytes <= logBytesMax / REWRITTEN_SHARE
+                    && ReplayCost.nanosOf(view.active.memtable.entryCount(), usedBytes)
+                            <= replayNanosMax / REWRITTEN_SHARE
                     && new LogRewrite(context, installer, view.active).run()) {
                 needsFlush = false;
                 logBytesBefore = logBytes;

@@ -1,4 +1,4 @@
 package io.ringtail.engine;
 
 /** The threads that maintain a store. Its parts know them only by this, and wake them when work is due. Immutable. */
-record Maintainers(MaintenanceThread flushing, MaintenanceThread compacting) {}
+record Maintainers(MaintenanceThread flushing, MaintenanceThread compacting, MaintenanceThread keeping) {}

@@ -5,8 +5,9 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of a {@link Flusher} or a {@link Compactor}, and the way to wake it. In a store without threads it only
- * remembers that it was woken. Safe for concurrent use. No other lock is taken under its monitor.
+ * The thread of a {@link Flusher}, a {@link Compactor} or a {@link ResidentKeeper}, and the way to wake it. In a store
+ * without threads it only remembers that it was woken.
+ * Safe for concurrent use. No other lock is taken under its monitor.
  */
 final class MaintenanceThread {
     private volatile @Nullable Thread thread;
@@ -53,6 +54,10 @@ final class MaintenanceThread {
         }
         isWoken = false;
         return !isStopping;
+    }
+
+    boolean isRunning() {
+        return thread != null && !isStopping;
     }
 
     boolean isStopping() {

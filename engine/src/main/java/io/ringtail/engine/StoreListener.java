@@ -34,6 +34,16 @@ public interface StoreListener {
      */
     default void misnamedSegmentRead(Path file, Path copy) {}
 
+    /** The parts of a start that may take seconds, in their order. */
+    enum ReplayPhase {
+        LOG,
+        DELTAS,
+        FLUSHES
+    }
+
+    /** At start, about once a second. */
+    default void replaying(ReplayPhase phase, long doneBytes, long totalBytes) {}
+
     /** At start, the end of the log was not whole; it was cut. */
     default void tornTailCut(Path file, long offset, long bytes) {}
 

@@ -1,8 +1,10 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.CommitLog;
+import io.ringtail.engine.commitlog.CommitLogStatistics;
 import io.ringtail.engine.commitlog.LogPosition;
 import io.ringtail.engine.lock.WriteLock;
+import io.ringtail.engine.resident.ResidentHost.LogStart;
 import java.util.Map;
 
 /**
@@ -26,17 +28,21 @@ final class StoreLog {
 
     private volatile boolean isReplaying = true;
 
-    /** Guarded by the write lock. */
-    private LogPosition lastRestart;
+    /** Written under the write lock. */
+    private volatile LogStart lastRestart;
+
+    /** What the start has replayed stays in the log. */
+    private long replayedNanos;
 
     StoreLog(WriteLock writeLock, LogPosition replayStart) {
         this.writeLock = writeLock;
-        lastRestart = replayStart;
+        lastRestart = new LogStart(replayStart.toLong(), 0);
     }
 
     /** Ends the replay. The caller opens the store, and no other thread runs yet. */
     void opened(CommitLog opened, Map<Long, byte[]> noted) {
         log = opened;
+        replayedNanos = ReplayCost.nanosOf(log.statistics().replayedEntries(), log.bytes());
         writers = new StoreWriters(writeLock, log);
         notes = new Notes(noted, writers);
         isReplaying = false;
@@ -85,14 +91,21 @@ final class StoreLog {
         return log.appendedBytes();
     }
 
-    /** The latest position that a replay may be told to begin at. The caller holds the write lock. */
-    LogPosition lastRestart() {
+    /** The {@link ReplayCost} of all that the log has held in this run. */
+    long replayNanos() {
+        CommitLogStatistics logged = log.statistics();
+        return replayedNanos + ReplayCost.nanosOf(logged.entries(), logged.bytes());
+    }
+
+    /** The latest position that a replay may be told to begin at. */
+    LogStart lastRestart() {
         return lastRestart;
     }
 
     /** See {@link CommitLog#restart}. */
     LogPosition restart() {
-        lastRestart = log.restart();
-        return lastRestart;
+        LogPosition position = log.restart();
+        lastRestart = new LogStart(position.toLong(), replayNanos());
+        return position;
     }
 }

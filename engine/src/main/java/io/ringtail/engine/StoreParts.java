@@ -53,6 +53,7 @@ final class StoreParts {
     boolean holdsCompactions;
 
     private final StoreContext context;
+    private final ResidentKeeper keeper;
     private final Reclaimer reclaimer;
     private final BlockCache blockCache;
     private final ReadAhead readAhead;
@@ -67,7 +68,8 @@ final class StoreParts {
         this.reclaimer = reclaimer;
         writeLock = new WriteLock(options.cores() > 1, this::needsWholeLock);
         log = new StoreLog(writeLock, directory.replayStart());
-        Maintainers maintainers = new Maintainers(new MaintenanceThread(), new MaintenanceThread());
+        Maintainers maintainers =
+                new Maintainers(new MaintenanceThread(), new MaintenanceThread(), new MaintenanceThread());
         memtables = new Memtables(options, directory, writeLock, log, reclaimer, maintainers);
         changeList = new ChangeList(
                 new ChangeList.Place(
@@ -108,6 +110,7 @@ final class StoreParts {
                 new Shares(options.threads(), options.cores()));
         TableWork shared = new TableWork(admission, rest, tableWriter, installer);
         flusher = new Flusher(context, shared, residents);
+        keeper = new ResidentKeeper(context, shared, residents);
         compactor = new Compactor(context, shared, compactionOptions, pacer);
         recovery = new StoreRecovery(context, writes, residents, admission, flusher);
 
@@ -117,6 +120,7 @@ final class StoreParts {
         recovery.tellFullDisk();
         admission.lookAtDisk();
         flusher.start();
+        keeper.start();
         compactor.start();
         spills.start();
     }
@@ -183,6 +187,7 @@ final class StoreParts {
                 || memtables.replayedMemtableBytes() != options.memtableBytes()) {
             memtables.rotateReplayed();
         }
+        recovery.flushBacklog();
     }
 
     private void tellUnusualFiles(List<Sstable> tables) throws IOException {
@@ -269,6 +274,7 @@ final class StoreParts {
         boolean did = log.commitLog().syncedPosition() != synced;
         did |= spills.runOnce();
         did |= flusher.runOnce();
+        did |= keeper.runOnce();
         did |= !holdsCompactions && compactor.runOnce();
         did |= reclaimer.runOnce();
         return did;
@@ -282,6 +288,7 @@ final class StoreParts {
         try {
             spills.stop();
             compactor.stop();
+            keeper.stop();
             flusher.stop();
             if (!isClean) {
                 log.commitLog().abandon();

@@ -1,5 +1,6 @@
 package io.ringtail.engine;
 
+import io.ringtail.engine.StoreListener.ReplayPhase;
 import io.ringtail.engine.commitlog.CommitLog;
 import io.ringtail.engine.commitlog.CommitLogDump;
 import io.ringtail.engine.commitlog.CommitLogOptions;
@@ -33,6 +34,7 @@ final class StoreRecovery {
     private final Residents residents;
     private final WriteAdmission admission;
     private final Flusher flusher;
+    private final ReplayProgress progress;
 
     /** Why what was replayed could not be flushed, and how many full memtables there were then. */
     private @Nullable IOException replayFlushFailure;
@@ -52,6 +54,7 @@ final class StoreRecovery {
         this.residents = residents;
         this.admission = admission;
         this.flusher = flusher;
+        this.progress = new ReplayProgress(context.listener(), options.sources().nanos());
     }
 
     CommitLogReplay replayInto(Map<Long, byte[]> noted, DeltaReplay deltas) {
@@ -61,6 +64,11 @@ final class StoreRecovery {
             @Override
             public void frame(long position) {
                 isListed = position >= listedFrom;
+            }
+
+            @Override
+            public void progress(long readBytes, long totalBytes) {
+                progress.reached(ReplayPhase.LOG, readBytes, totalBytes);
             }
 
             private void list(Key key) {
@@ -117,6 +125,7 @@ final class StoreRecovery {
 
     void apply(DeltaReplay deltas) throws IOException {
         try (deltas) {
+            deltas.tell((done, total) -> progress.reached(ReplayPhase.DELTAS, done, total));
             for (Key key : deltas.apply(residents, this::markBeforeWriteBack)) {
                 String what = "the last changes of the key " + CommitLogDump.printable(key) + " in database "
                         + key.database() + " are left out, because an earlier change or a page of it is lost";
@@ -189,6 +198,29 @@ final class StoreRecovery {
                 }
             }
         }
+    }
+
+    /**
+     * Writes out the memtables that trees and spills have filled, so that the first write is not refused. No flush may
+     * come between two trees, because it would let the log with the deltas of the second tree go.
+     */
+    void flushBacklog() {
+        long totalBytes = backlogBytes();
+        try {
+            while (replayFlushFailure == null && directory.beginFailure() == null && memtables.tooManyWait()) {
+                progress.reached(ReplayPhase.FLUSHES, totalBytes - backlogBytes(), totalBytes);
+                flusher.flushOldest();
+            }
+        } catch (IOException e) {
+            replayFlushFailure = e;
+        }
+    }
+
+    private long backlogBytes() {
+        return memtables.view().full.stream()
+                .skip(options.fullMemtablesMax())
+                .mapToLong(full -> full.memtable.usedBytes())
+                .sum();
     }
 
     /** Only a single node logs deltas. Its trees get this program's formats now, even if the start then fails. */

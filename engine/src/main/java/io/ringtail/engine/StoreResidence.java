@@ -8,9 +8,13 @@ import io.ringtail.engine.resident.ResidentHost;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.locks.LockSupport;
 
 /** A store as its resident collections see it. Guarded by the write lock, as {@link ResidentHost} says. */
 final class StoreResidence implements ResidentHost {
+    /** Leaves a write-back 25 MB a second. */
+    private static final long STEP_PAUSE_NANOS = 5_000_000;
+
     private final StoreContext context;
     private final StoreWrites writes;
     private final StoreSession session;
@@ -78,8 +82,25 @@ final class StoreResidence implements ResidentHost {
     }
 
     @Override
-    public long logStart() {
-        return context.log().lastRestart().toLong();
+    public LogStart logStart() {
+        return context.log().lastRestart();
+    }
+
+    @Override
+    public long replayNanos() {
+        return context.log().replayNanos();
+    }
+
+    @Override
+    public long replayNanosMax() {
+        return ReplayCost.allowedNanos(context.options());
+    }
+
+    @Override
+    public void keepPace() {
+        if (context.maintainers().flushing().isRunning() && context.memtables().tooManyWait()) {
+            LockSupport.parkNanos(STEP_PAUSE_NANOS);
+        }
     }
 
     @Override
@@ -94,7 +115,7 @@ final class StoreResidence implements ResidentHost {
 
     @Override
     public void wake() {
-        context.maintainers().flushing().wake();
+        context.maintainers().keeping().wake();
     }
 
     @Override

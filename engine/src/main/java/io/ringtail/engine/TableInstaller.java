@@ -39,6 +39,9 @@ final class TableInstaller {
 
     private volatile TombstoneRule tombstoneRule;
 
+    /** Where the replay would begin if no tree were dirty; null if it begins there. Confined to the flusher. */
+    private @Nullable LogPosition heldBackStart;
+
     TableInstaller(StoreContext context, SstableContext tableContext, Residents residents, StoreBackups backups) {
         this.context = context;
         this.log = context.log();
@@ -101,10 +104,22 @@ final class TableInstaller {
                 install(state -> state.withLogPosition(start.segmentId(), start.offset()), List.of(), added, flushed);
             }
         }
+        heldBackStart = start.equals(wanted) ? null : wanted;
         if (!log.isReplaying()) {
             log.commitLog().releaseBefore(directory.replayStart());
         }
         context.maintainers().compacting().wake();
+    }
+
+    /** Lets the segments go that only dirty trees have needed, if those have been written back since. */
+    void maybeReleaseLog() throws IOException {
+        LogPosition wanted = heldBackStart;
+        if (wanted != null) {
+            long start = context.writeLock().callLocked(() -> residents.logStartBefore(wanted.toLong()));
+            if (LogPosition.of(start).segmentId() > directory.replayStart().segmentId()) {
+                installLogStart(wanted, List.of(), null);
+            }
+        }
     }
 
     /** The log keeps the deltas of trees until their write-back is durable. */

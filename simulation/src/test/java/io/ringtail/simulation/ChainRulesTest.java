@@ -4,11 +4,27 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Chain;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.engine.sstable.Lookup;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.WriteBack;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of the chains of trees is needed: a story ends badly without it. Node A leads the list at first. */
 final class ChainRulesTest {
@@ -144,6 +160,62 @@ final class ChainRulesTest {
             stage.pass(500);
             return hasInStore(stage, list, "meanwhile");
         });
+    }
+
+    private static Record stored(Stage stage, Key key) {
+        try (StoreSession session = stage.node(B).store().session()) {
+            Record record = new Record();
+            return session.get(key, record, true) == Lookup.FOUND ? record : new Record();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Key pageKey(Key list, byte[] ids, int offset) {
+        return MemberKeys.set(new Key(), list, CollectionType.LIST.id(), ids, offset, PageId.SIZE);
+    }
+
+    /** Takes a checkpoint as far as its new root. Returns the keys of its free lists and of their pages. */
+    private static List<Key> beginFreeing(Stage stage, String list) {
+        Key key = new Key().set(0, list.getBytes(StandardCharsets.UTF_8));
+        touchLeaves(stage, list);
+        while (TreeHeader.chain(stored(stage, key)).freeing() == null) {
+            assertThat(step(stage, list)).as("more steps follow").isEqualTo("1");
+        }
+        Chain.Checkpoint freeing = TreeHeader.chain(stored(stage, key)).freeing();
+        List<Key> pages = new ArrayList<>();
+        for (int i = 0; i < freeing.pageCount(); i++) {
+            pages.add(pageKey(
+                    key,
+                    WriteBack.idOf(freeing.mark().hlc(), freeing.mark().actor(), i)
+                            .bytes(),
+                    0));
+            Record ids = stored(stage, pages.getLast());
+            assertThat(ids.isLive(0)).isTrue();
+            for (int offset = 0; offset < ids.valueSize(); offset += PageId.SIZE) {
+                pages.add(pageKey(key, ids.value(), offset));
+            }
+        }
+        return pages;
+    }
+
+    /** One element goes into the chain, and many go into the pages. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20})
+    void theNextLeaderFreesThePagesThatACheckpointHasLeft(int pushedCount) {
+        boolean isRight = play(Set.of(), (stage, list) -> {
+            List<Key> pages = beginFreeing(stage, list);
+            stage.crash(A, 3000);
+            stage.pass(2000);
+            assertThat(pages).anyMatch(page -> stored(stage, page).isLive(0));
+            String[] pushed =
+                    IntStream.range(0, pushedCount).mapToObj(i -> "n" + i).toArray(String[]::new);
+            push(stage, B, list, String.join(" ", pushed));
+            stage.pass(5000);
+            assertThat(pages).noneMatch(page -> stored(stage, page).isLive(0));
+            return hasInStore(stage, list, pushed);
+        });
+        assertThat(isRight).isTrue();
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.ringtail.engine.tree.VoidChanges;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,10 +100,10 @@ final class CachedTree extends DeferredChange {
         this.kept = elements.newKeptHeader();
         this.key = kept.key;
         this.header = kept.record;
-        this.pages = new PageRecords(elements, type, key, header);
+        this.pages = new PageRecords(elements, type, key, header, () -> tree().count());
         this.chains = new ChainReader(elements);
         this.limits = elements.node.store.residents().chainLimits();
-        this.tree = new PagedTree(elements.node.treeShape(), rule, pages);
+        this.tree = new PagedTree(elements.node.treeShape(type), rule, pages);
     }
 
     PagedTree tree() {
@@ -219,7 +220,7 @@ final class CachedTree extends DeferredChange {
         ByteBuffer sole = header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)
                 ? ByteBuffer.wrap(roots.valueArray(), roots.valueOffset(), roots.valueSize())
                 : null;
-        if (sole != null && (!Chain.isIn(sole) || ChainReader.chainOf(sole).isEmpty())) {
+        if (sole != null && (!Chain.isIn(sole) || isFinished(ChainReader.chainOf(sole)))) {
             ByteBuffer root = Chain.innerRoot(sole);
             tree.open(root.array(), root.position(), root.remaining());
         } else {
@@ -230,6 +231,18 @@ final class CachedTree extends DeferredChange {
         }
     }
 
+    private static boolean isFinished(Chain chain) {
+        return chain.isEmpty() && chain.freeing() == null;
+    }
+
+    /** A list that is gone has been dealt with by another root. */
+    private List<PageId> abandonedPages(Chain chain) {
+        return chain.freeing() instanceof Chain.Checkpoint freeing
+                ? FreeLists.read(
+                        freeing, 0, id -> ByteBuffer.wrap(Objects.requireNonNullElse(pages.value(id), new byte[0])))
+                : ChainReader.abandonedPages(chain);
+    }
+
     private void merge(List<ByteBuffer> values, boolean changes) {
         List<Chain> all = values.stream().map(ChainReader::chainOf).toList();
         if (all.stream().anyMatch(limits::isLong)) {
@@ -238,7 +251,7 @@ final class CachedTree extends DeferredChange {
         tree.mergeChained(chains.roots(key, values, pages, changes));
         if (changes && overlay.commit().isAtomic()) {
             abandoned = all.stream()
-                    .flatMap(chain -> ChainReader.abandonedPages(chain).stream())
+                    .flatMap(chain -> abandonedPages(chain).stream())
                     .toList();
         }
     }

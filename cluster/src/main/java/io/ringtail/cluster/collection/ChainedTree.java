@@ -1,6 +1,7 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.FreedPages;
 import io.ringtail.cluster.view.Overlay;
@@ -123,7 +124,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         }
         key.setEncoded(found.key().bytes(), 0, found.key().size());
         readBytes = 0;
-        if (!catchUp()) {
+        if (!catchUp(changes)) {
             return null;
         }
         if (Witnesses.ARE_ON) {
@@ -162,11 +163,15 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
      * key, so that one node does it once, and the read goes there. So does a read that finds the resident ahead: an
      * entry of the key is under way.
      */
-    private boolean catchUp() {
+    private boolean catchUp(boolean changes) {
         Chain chain = header.chain();
         boolean isLed = overlay.commit().isAtomic();
         for (boolean isFirst = true; ; isFirst = false) {
-            switch (handle.find(key, chain)) {
+            ChainHandle.Standing standing = handle.find(key, chain);
+            if ((changes || chain.isEmpty()) && handle.isScattered(key, header.root(), chain)) {
+                return false;
+            }
+            switch (standing) {
                 case CURRENT -> {
                     return !handle.isOverdrawn() || limits.isLong(chain);
                 }
@@ -330,7 +335,11 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
     boolean checkpoint(long markHlc) {
         readHeaderIfResumed();
         Chain chain = header.chain();
-        if (chain.isEmpty() || Long.compareUnsigned(chain.mark().hlc(), markHlc) > 0) {
+        boolean isWanted = !chain.isEmpty() && Long.compareUnsigned(chain.mark().hlc(), markHlc) <= 0;
+        if (chain.freeing() instanceof Chain.Checkpoint freeing) {
+            return freeLastList(chain, freeing) || isWanted;
+        }
+        if (!isWanted) {
             return false;
         }
         if (handle.hasLostCheckpoint(chain)) {
@@ -344,15 +353,34 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         TreeCheckpoint checkpoint = handle.checkpoint(chain, version, limits);
         List<PageId> abandoned = checkpoint.isIn(chain) ? List.of() : ChainReader.abandonedPages(chain);
         if (checkpoint.isCountedBy(chain) || rules.has(Flaw.ROOT_BEFORE_PAGES)) {
-            checkpoint.advance(chain);
+            checkpoint.advance(chain, handle.isPressed());
         }
         checkpoint.pages().forEach(this::writePage);
         boolean isLast = checkpoint.isLastStep();
         Chain next = checkpoint.applyTo(chain);
         next = isLast && rules.has(Flaw.DELTA_DROPPED_EARLY) ? next.behind(version, next.bytes()) : next;
+        List<PageId> freed = isLast ? checkpoint.freed() : List.of();
+        // The pages of a checkpoint of one step have the ids that the lists would get.
+        if (freed.size() > limits.freedCount()
+                && !next.mark().equals(version)
+                && overlay.commit().hasReached(ProtocolVersion.FREE_LISTS)) {
+            next = next.with(FreeLists.write(freed, limits.freedCount(), version, this::writePage));
+            freed = List.of();
+        }
         header.write(overlay, key, version, hlc, next, header.head().summary(), isLast ? checkpoint.rootPage() : null);
         bury(abandoned);
-        bury(isLast ? checkpoint.freed() : List.of());
-        return !isLast;
+        bury(freed);
+        return next.checkpoint() != null;
+    }
+
+    /** Returns whether lists are left. */
+    private boolean freeLastList(Chain chain, Chain.Checkpoint freeing) {
+        int leftCount = freeing.pageCount() - 1;
+        List<PageId> ids = FreeLists.read(freeing, leftCount, this);
+        Chain next = chain.with(leftCount == 0 ? null : Chain.Checkpoint.freeing(freeing.mark(), leftCount));
+        header.write(
+                overlay, key, new Link(hlc, actor), hlc, next, header.head().summary(), null);
+        bury(ids);
+        return leftCount > 0;
     }
 }

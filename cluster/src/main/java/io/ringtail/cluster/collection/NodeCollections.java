@@ -6,6 +6,7 @@ import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.scan.KnownMembers;
 import io.ringtail.cluster.view.BulkWrites;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.tree.Page;
 import io.ringtail.engine.tree.PageId;
 import io.ringtail.engine.tree.TreeShape;
@@ -53,7 +54,10 @@ public final class NodeCollections {
     }
 
     /** A node that keeps its collections smaller than usual does so with trees, too. */
-    TreeShape treeShape() {
-        return heldMax < HELD_MAX ? TreeShape.TINY : TreeShape.USUAL;
+    TreeShape treeShape(CollectionType type) {
+        if (heldMax < HELD_MAX) {
+            return TreeShape.TINY;
+        }
+        return type == CollectionType.SORTED_SET ? TreeShape.NARROW : TreeShape.USUAL;
     }
 }

@@ -14,6 +14,7 @@ import io.ringtail.engine.tree.PageStore;
 import io.ringtail.engine.tree.TreeShape;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +32,23 @@ final class PageRecords implements PageStore {
 
     private static final int MISSED_COUNT = 4093;
 
+    /**
+     * A sorted set with more entries seldom needs a low page twice. In the cache such pages would live just long enough
+     * to fill the old generation of the heap.
+     */
+    private static final int CACHED_COUNT_MAX = 100_000;
+
+    private static final int LOW_HEIGHT_MAX = 2;
+
     private final PageSource source;
+    private final ChainRules chains;
     private final Overlay overlay;
     private final Cache<PageId, Page> cache;
     private final int type;
     private final long actor;
     private final Key key;
     private final Record header;
+    private final LongSupplier entryCount;
     private final Key pageKey = new Key();
     private final ArrayList<PageId> freed = new ArrayList<>();
     private Record record = new Record();
@@ -48,8 +59,10 @@ final class PageRecords implements PageStore {
     private int[] missed = {};
 
     /** @param key and {@code header} are those of the collection that is open */
-    PageRecords(CollectionView elements, CollectionType type, Key key, Record header) {
+    PageRecords(CollectionView elements, CollectionType type, Key key, Record header, LongSupplier entryCount) {
+        this.entryCount = entryCount;
         this.source = elements.pages;
+        this.chains = elements.chains;
         this.overlay = elements.overlay;
         this.sink = overlay;
         this.cache = elements.node.pages;
@@ -75,12 +88,19 @@ final class PageRecords implements PageStore {
         Page page = cache.getIfPresent(id);
         if (page == null && read(id)) {
             page = Page.decode(record.valueArray(), record.valueOffset(), record.valueSize());
-            if (!overlay.bulk.isInBackground() || isMissedAgain(id)) {
+            if (isWorthCaching(page) && (!overlay.bulk.isInBackground() || isMissedAgain(id))) {
                 cache.put(id, page);
             }
         }
         count(TreeShape.USUAL.pageBytes());
         return page;
+    }
+
+    private boolean isWorthCaching(Page page) {
+        return page.height() > LOW_HEIGHT_MAX
+                || type != CollectionType.SORTED_SET.id()
+                || entryCount.getAsLong() <= CACHED_COUNT_MAX
+                || !chains.isReplica(key);
     }
 
     /** A long walk reads each page once. It would fill the cache with new objects, which a young collection copies. */
@@ -149,7 +169,7 @@ final class PageRecords implements PageStore {
             sink.write(keyOf(id), record, true);
         }
         record = size > KEPT_BYTES_MAX ? new Record() : record;
-        if (page != null) {
+        if (page != null && isWorthCaching(page)) {
             cache.put(id, page);
         }
     }

@@ -14,6 +14,9 @@ public interface CommitLogReplay {
     /** The entries of the frame at a position follow. */
     default void frame(long position) {}
 
+    /** A start has read so much of its log. */
+    default void progress(long readBytes, long totalBytes) {}
+
     /** A record to merge. Both arguments, the record's value included, are valid during the call only. */
     void record(Key key, Record record) throws IOException;
 

@@ -139,6 +139,11 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     }
 
     @Override
+    public void progress(long readBytes, long totalBytes) {
+        target.progress(readBytes, totalBytes);
+    }
+
+    @Override
     public void clear(int database, long hlc) throws IOException {
         target.clear(database, hlc);
     }

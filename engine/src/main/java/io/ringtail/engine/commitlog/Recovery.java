@@ -44,6 +44,8 @@ final class Recovery {
     private boolean endIsKnown;
     private long maxSynced;
     private long baselessCount;
+    private long readBytes;
+    private long totalBytes;
 
     private @Nullable Path holeFile;
     private long holePosition = -1;
@@ -92,6 +94,7 @@ final class Recovery {
             Long id = LogFormat.segmentId(file);
             if (id != null) {
                 files.put(id, file);
+                totalBytes += id < firstId ? 0 : log.files().size(file);
                 found.lastId = Math.max(found.lastId, id);
             } else if (LogFormat.isMisnamed(file)) {
                 misnamed.add(file);
@@ -162,6 +165,8 @@ final class Recovery {
                 target.frame(reader.position());
                 found.entryCount += reader.replay(target);
             }
+            readBytes += reader.frameSize();
+            target.progress(readBytes, totalBytes);
             frames++;
             found.end = reader.endPosition();
             endIsKnown = true;

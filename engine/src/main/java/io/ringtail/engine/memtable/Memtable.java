@@ -192,6 +192,11 @@ public final class Memtable implements AutoCloseable {
         return count;
     }
 
+    /** About how many entries are elements of collections that have tens of thousands here. Until it is sealed. */
+    public int deepEntryCount() {
+        return Arrays.stream(writers).mapToInt(each -> each.deepEntryCount).sum();
+    }
+
     /** About how many of the used bytes were left by records that have shrunk or been deleted. */
     public long deadBytes() {
         VarHandle.acquireFence();

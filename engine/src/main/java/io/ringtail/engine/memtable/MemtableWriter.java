@@ -53,6 +53,7 @@ public final class MemtableWriter {
     private final Record existing = new Record();
     private final byte[] base = new byte[LARGE_CAPACITY];
     private int baseSize;
+    int deepEntryCount;
     private long nestFound;
     private long refusedHlc;
     private long refusedActor;
@@ -361,6 +362,7 @@ public final class MemtableWriter {
                 long none = findInNest(nest, key);
                 assert none == 0 : none;
             }
+            deepEntryCount += nodes.wasDeep() ? 1 : 0;
             place = key.subkeyPlace();
             offset = nestNameOffset(key);
             size = nestNameSize(key);

@@ -23,6 +23,8 @@ final class NodeWriter {
     /** A writer beside others takes this much at a time, so that they share no cache line and seldom a counter. */
     private static final int CHUNK_BYTES = 16 << 10;
 
+    private static final int DEEP_BITS = 14;
+
     private final Region region;
     private final NodeIndex index;
     private final boolean isAlone;
@@ -154,6 +156,11 @@ final class NodeWriter {
             region.write(node + LINKS + 4L * (height - 1), bytes, offset, size);
         }
         return node;
+    }
+
+    /** Whether the last search in a nest has passed so many branches that it has missed the caches several times. */
+    boolean wasDeep() {
+        return NodeIndex.NEST_BITS - slotBits >= DEEP_BITS;
     }
 
     /** Publishes the node that was made last. */

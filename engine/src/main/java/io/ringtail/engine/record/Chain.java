@@ -46,9 +46,19 @@ public record Chain(
      * New pages on their way to the replicas.
      *
      * @param mark what the chain's mark will be. The ids of the pages have this version
-     * @param stepCount how many of its steps the header has seen
+     * @param stepCount how many of its steps the header has seen; negative while it {@linkplain #freeing frees} pages
      */
-    public record Checkpoint(Link mark, int pageCount, int stepCount) {}
+    public record Checkpoint(Link mark, int pageCount, int stepCount) {
+        /** The new root is in place. So many records with a version list the old pages that are not freed yet. */
+        public static Checkpoint freeing(Link version, int listCount) {
+            return new Checkpoint(version, listCount, -1);
+        }
+    }
+
+    /** Null unless the last checkpoint has old pages left to free. */
+    public @Nullable Checkpoint freeing() {
+        return checkpoint != null && checkpoint.stepCount < 0 ? checkpoint : null;
+    }
 
     /** Whether the value of a root element has format 2. */
     public static boolean isIn(ByteBuffer root) {
@@ -93,7 +103,7 @@ public record Chain(
         return new Chain(mark, delta, bytes + Delta.OVERHEAD_BYTES + size, checkpoint);
     }
 
-    public Chain with(Checkpoint next) {
+    public Chain with(@Nullable Checkpoint next) {
         return new Chain(mark, head, bytes, next);
     }
 

@@ -100,6 +100,11 @@ public final class ChainHandle {
         return residents().hasSpareRoom();
     }
 
+    /** Whether residents are being evicted. */
+    public boolean isPressed() {
+        return residents().needsEviction();
+    }
+
     /** Whether eviction is so far behind that commands should do without more memory. */
     public boolean isOverdrawn() {
         return residents().isOverdrawn();
@@ -122,6 +127,26 @@ public final class ChainHandle {
         kept = new KeptChain(key, ResidentTree.chained(residents().memory, root, mark.hlc(), actor), mark);
         residents().add(kept);
         return true;
+    }
+
+    /**
+     * Whether the changes of a tree are to go to its pages, because the budget cannot hold the leaves that they change.
+     * It follows {@link #find}.
+     */
+    public boolean isScattered(Key key, ByteBuffer root, Chain chain) {
+        ScatteredTrees scattered = residents().scattered;
+        KeptChain of = kept;
+        if (of != null && of.replay == null) {
+            boolean isLarge =
+                    of.tree.changedBytes() >= residents().all.chainLimits().changedBytesMax();
+            if (of.checkpoint != null && of.tree.changedBytes() >= residents().all.budgetBytes) {
+                // Clients change leaves faster than the checkpoint writes them.
+                scattered.add(key.token(), of.tree);
+            } else if (of.checkpoint == null && (isLarge || isPressed())) {
+                boolean ignored = scattered.maybeAdd(key.token(), of.tree, chain.bytes());
+            }
+        }
+        return scattered.has(key.token(), root);
     }
 
     // ---- catching up
@@ -168,10 +193,13 @@ public final class ChainHandle {
     public void used(Chain chain, boolean isLed) {
         KeptChain of = kept();
         of.isUsed = true;
+        if (isOverdrawn()) {
+            residents().owned.overdraws(of);
+        }
         of.chainBytes = chain.bytes();
         if (isLed) {
             of.usedNanos = residents().host.nanos();
-            residents().owned.used(of);
+            residents().owned.used(of, chain.freeing() != null);
         }
     }
 

@@ -31,9 +31,17 @@ public record ChainLimits(
     /** At this multiple of {@link #dueBytesMax} checkpoints have failed, or have not kept up. */
     private static final int OVERDUE_TIMES = 4;
 
+    /** A tombstone takes a replica as long as so many bytes of a page. */
+    private static final int TOMBSTONE_BYTES = 256;
+
     static ChainLimits usual(long budgetBytes) {
         int dueBytesMax = (int) Math.min(32 << 20, budgetBytes / 4);
         return new ChainLimits(64 << 10, 16 << 10, dueBytesMax, budgetBytes / 2, 512 << 10, 128 << 10, 16_384);
+    }
+
+    /** How many pages one step of a checkpoint frees. */
+    public int freedCount() {
+        return Math.max(2, stepBytes / TOMBSTONE_BYTES);
     }
 
     public boolean isLong(Chain chain) {

@@ -60,8 +60,20 @@ public final class DeltaReplay implements AutoCloseable {
     /** The deltas of one key, and the pages that have come since. Pages without their header are orphans. */
     private record Pending(ArrayDeque<Chunk> chunks, List<PageId> pages) {}
 
+    /** Hears how many bytes of deltas have been applied. */
+    public interface Progress {
+        void applied(long doneBytes, long totalBytes);
+    }
+
     private final BlockPool blocks = new BlockPool();
     private final Map<ByteBuffer, Pending> pending = new LinkedHashMap<>();
+
+    private Progress progress = (_, _) -> {};
+    private long totalBytes;
+
+    public void tell(Progress told) {
+        progress = told;
+    }
 
     private static ByteBuffer nameOf(Key key) {
         return ByteBuffer.wrap(key.bytes(), 0, key.subkeyOffset());
@@ -125,6 +137,7 @@ public final class DeltaReplay implements AutoCloseable {
      * @return the keys whose last changes are left out, because the log has lost a delta before them
      */
     public List<Key> apply(Residents all, Runnable beforeWriteBack) {
+        totalBytes = blocks.usedBytes();
         List<Key> damaged = new ArrayList<>();
         Record header = new Record();
         for (Map.Entry<ByteBuffer, Pending> entry : pending.entrySet()) {
@@ -171,7 +184,10 @@ public final class DeltaReplay implements AutoCloseable {
         residents.dirty.writeBackAll();
         residents.lock();
         try {
-            residents.remove(kept);
+            // A scattered tree has ended with its write-back.
+            if (residents.find(kept.key(new Key())) == kept) {
+                residents.remove(kept);
+            }
             residents.freeRetired();
         } finally {
             residents.unlock();
@@ -190,11 +206,12 @@ public final class DeltaReplay implements AutoCloseable {
             byte[] bytes = new byte[chunk.size];
             blocks.region(chunk.block).read(BlockPool.offset(chunk.block), bytes, 0, chunk.size);
             blocks.free(chunk.block);
+            progress.applied(totalBytes - blocks.usedBytes(), totalBytes);
             for (int at = 0; isWhole && at < bytes.length; at += Integer.BYTES + EntryBytes.intAt(bytes, at)) {
                 ByteBuffer delta = ByteBuffer.wrap(bytes, at + Integer.BYTES, EntryBytes.intAt(bytes, at));
                 if (TreeDelta.hlc(delta) > kept.storedHlc) {
                     isWhole = TreeDelta.baseHlc(delta) == kept.tree.hlc() && apply(delta, kept, cursor, journal);
-                    journal.commit((changed, _, _, _) -> residents.dirty.changed(changed));
+                    journal.commit((changed, _, _, size) -> residents.dirty.changed(changed, size));
                 }
             }
         }

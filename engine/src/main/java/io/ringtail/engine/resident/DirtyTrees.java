@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,19 +28,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The pages are written in steps. The header follows, and the {@link Burial} of the old pages.
  */
 final class DirtyTrees {
-    /** The oldest tree is written back when the log has grown by so many times the residents' bytes, within bounds. */
-    private static final int LOG_TIMES = 8;
-
-    private static final long LOG_BYTES_MIN = 256 << 20;
-
-    /** A start replays about this much more. */
-    private static final long LOG_BYTES_MAX = 1 << 30;
-
-    /** Writes that are spread over many trees change most leaves within seconds, and each write-back logs them all. */
-    private static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
-
     /** What is written back in one holding of the lock. */
     private static final int STEP_BYTES = 128 << 10;
+
+    /** A step ends earlier if its code is not compiled yet, or if its memory is new. */
+    private static final long STEP_NANOS_MAX = 500_000;
 
     /** What a header counts for in a step. */
     private static final int HEADER_BYTES = 1024;
@@ -50,7 +41,7 @@ final class DirtyTrees {
 
     private final ResidentStripe residents;
     private final ResidentHost host;
-    private final long budgetBytes;
+    private final LogDebt debt;
     private final int burialStepPages;
 
     /** The trees with a {@link KeptTree#since}, in that order. */
@@ -69,7 +60,7 @@ final class DirtyTrees {
     DirtyTrees(ResidentStripe residents, long budgetBytes) {
         this.residents = residents;
         this.host = residents.host;
-        this.budgetBytes = budgetBytes;
+        this.debt = new LogDebt(residents);
         // A tiny budget, as in the simulation, has tiny trees. Their burials take several steps too.
         burialStepPages = Math.clamp(budgetBytes / STEP_BYTES, 1, STEP_BYTES / TOMBSTONE_BYTES);
     }
@@ -88,13 +79,15 @@ final class DirtyTrees {
     }
 
     /** A delta of the tree is about to be logged. */
-    void changed(KeptTree kept) {
+    void changed(KeptTree kept, int deltaBytes) {
         if (kept.since == null) {
-            kept.since = new Since(host.logStart(), host.loggedBytes(), host.nanos());
+            kept.since = debt.now();
             waiting.add(kept);
             mayHaveAny = true;
         }
         kept.deltaCount++;
+        kept.deltaBytes += deltaBytes;
+        debt.add(kept);
         if (Long.compareUnsigned(kept.tree.hlc(), maxHlc) > 0) {
             maxHlc = kept.tree.hlc();
         }
@@ -115,12 +108,12 @@ final class DirtyTrees {
     long logStartBefore(long position) {
         long start = position;
         if (!waiting.isEmpty() && waiting.getFirst().since instanceof Since since) {
-            start = Math.min(start, since.logStart());
+            start = Math.min(start, since.logStart().position());
         }
         for (KeptTree kept : writing) {
             start = kept.writing == null
                     ? start
-                    : Math.min(start, kept.writing.since().logStart());
+                    : Math.min(start, kept.writing.since().logStart().position());
         }
         for (Burial burial : burials) {
             start = Math.min(start, burial.logStart());
@@ -141,12 +134,15 @@ final class DirtyTrees {
     }
 
     private boolean isOldestDue() {
-        long logBytesMax =
-                Math.min(2 * budgetBytes, Math.clamp(LOG_TIMES * residents.usedBytes(), LOG_BYTES_MIN, LOG_BYTES_MAX));
-        return oldest() instanceof KeptTree kept
-                && kept.since instanceof Since since
-                && (host.loggedBytes() - since.loggedBytes() > logBytesMax
-                        || host.nanos() - since.nanos() > AGE_NANOS_MAX);
+        return oldest() instanceof KeptTree kept && kept.since instanceof Since since && debt.isDue(since);
+    }
+
+    /** Whether the write-backs have fallen behind the writers. */
+    boolean isOverdue() {
+        return (!writing.isEmpty()
+                        && writing.getFirst().writing instanceof Writing under
+                        && debt.isOverdue(under.since()))
+                || (oldest() instanceof KeptTree kept && kept.since instanceof Since since && debt.isOverdue(since));
     }
 
     /** Takes the lock, again and again. Changes that are made meanwhile may be left. */
@@ -177,6 +173,9 @@ final class DirtyTrees {
         while (step(() -> kept.isDirty() && kept.storedHlc < wantedHlc ? kept : null)) {
             // Others get the lock between two steps.
             Thread.yield();
+            if (!residents.isInSection()) {
+                host.keepPace();
+            }
         }
     }
 
@@ -192,8 +191,12 @@ final class DirtyTrees {
             if (kept == null) {
                 return false;
             }
+            long endNanos = host.nanos() + STEP_NANOS_MAX;
             for (stepBytes = 0; kept != null && cold == null && stepBytes < STEP_BYTES; kept = choice.get()) {
                 cold = advance(kept, isInSection) ? null : kept;
+                if (host.nanos() - endNanos > 0) {
+                    break;
+                }
             }
         } finally {
             residents.unlock();
@@ -245,10 +248,14 @@ final class DirtyTrees {
             kept.tree.sweep(STEP_BYTES);
             stepBytes += STEP_BYTES;
         } else if (kept.writing == null && since != null) {
+            if (residents.needsEviction() && residents.scattered.maybeAdd(kept.token, kept.tree, kept.deltaBytes)) {
+                kept.fate = KeptTree.Fate.SCATTERED;
+            }
             WriteBack pages = new WriteBack(kept.tree, (id, array, size) -> writePage(kept, id, array, size));
             kept.writing = new Writing(pages, since);
             kept.since = null;
             kept.deltaCount = 0;
+            kept.deltaBytes = 0;
             waiting.remove(kept);
             writing.add(kept);
         }
@@ -290,7 +297,7 @@ final class DirtyTrees {
         host.writeBack(kept.key(key), header);
         kept.storedHlc = pages.hlc();
         kept.headerHlc = header.maxHlc();
-        Burial burial = new Burial(kept, pages.freed(), under.since().logStart());
+        Burial burial = new Burial(kept, pages.freed(), under.since().logStart().position());
         stepBytes += (long) pages.freed().size() * TOMBSTONE_BYTES;
         if (burial.step(host, burialStepPages)) {
             burial.logRest(host);

@@ -18,8 +18,18 @@ final class KeptTree extends Resident {
      *
      * @param logStart from where a replay finds that change
      * @param loggedBytes what the log had been given until then
+     * @param deltaReplayNanos what the deltas of all trees had cost until then
      */
-    record Since(long logStart, long loggedBytes, long nanos) {}
+    record Since(ResidentHost.LogStart logStart, long loggedBytes, long deltaReplayNanos, long nanos) {}
+
+    /** What becomes of a tree when its write-back ends. */
+    enum Fate {
+        STAYS,
+        /** Only what has changed meanwhile stays in memory. */
+        EVICTED,
+        /** It is one of the {@link ScatteredTrees}, and takes no further change. */
+        SCATTERED
+    }
 
     /** A write-back under way, and the first change that it has. */
     record Writing(WriteBack pages, Since since) {}
@@ -38,6 +48,7 @@ final class KeptTree extends Resident {
     Since since;
 
     int deltaCount;
+    long deltaBytes;
 
     @Nullable
     Writing writing;
@@ -45,11 +56,12 @@ final class KeptTree extends Resident {
     /** When a command has last taken a step of the tree's sweep. */
     long sweptNanos;
 
-    /** Whether eviction is waiting for the write-back. */
-    boolean isEvicted;
+    Fate fate = Fate.STAYS;
 
     /** Whether a worker is waiting for the write-back. Other commands must not make the tree dirty again meanwhile. */
     boolean isAwaited;
+
+    private int countedMoves;
 
     /** @param header has a {@linkplain TreeHeader#hasSoleRoot sole root} */
     KeptTree(Key key, Record header, TreeMemory memory) {
@@ -59,6 +71,13 @@ final class KeptTree extends Resident {
         headerHlc = header.maxHlc();
         endMillis = TreeHeader.endMillis(header);
         tree = new ResidentTree(memory, TreeHeader.root(header), storedHlc, TreeHeader.rootActor(header));
+    }
+
+    /** How often entries have been added or removed since the last call. */
+    int takeMoveCount() {
+        int count = tree.moveCount() - countedMoves;
+        countedMoves += count;
+        return count;
     }
 
     boolean isDirty() {

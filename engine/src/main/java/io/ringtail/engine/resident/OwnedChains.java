@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Key;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link KeptChain}s that commands of this node have used under their leader's lock. This node asks for their
@@ -26,28 +27,51 @@ final class OwnedChains {
     /** The one that was used longest ago comes first. */
     private final SequencedSet<KeptChain> owned = new LinkedHashSet<>();
 
+    private @Nullable KeptChain overdrawing;
+
     OwnedChains(ResidentHost host, ChainLimits limits, WantedCheckpoints wanted) {
         this.host = host;
         this.limits = limits;
         this.wanted = wanted;
     }
 
-    void used(KeptChain kept) {
+    void used(KeptChain kept, boolean hasPagesToFree) {
         owned.addLast(kept);
-        if (kept.checkpoint != null || limits.isDue(kept.chainBytes, kept.tree)) {
+        if (hasPagesToFree) {
+            // No mark is as early as this, so no new checkpoint follows.
+            want(kept, 0);
+        } else if (kept.checkpoint != null || limits.isDue(kept.chainBytes, kept.tree)) {
             want(kept);
         }
     }
 
     void forget(KeptChain kept) {
         owned.remove(kept);
+        overdrawing = overdrawing == kept ? null : overdrawing;
+    }
+
+    /** A command uses a resident although the budget is overdrawn, because its chain is long. */
+    void overdraws(KeptChain kept) {
+        overdrawing = kept;
+    }
+
+    /** Lets go of the pages that such a command has read. No command is using a resident. */
+    void shedOverdrawing() {
+        if (overdrawing != null) {
+            overdrawing.tree.shed();
+            overdrawing = null;
+        }
     }
 
     private void want(KeptChain kept) {
+        want(kept, kept.mark.hlc());
+    }
+
+    private void want(KeptChain kept, long markHlc) {
         long nowNanos = host.nanos();
         if (kept.wantedNanos == null || nowNanos - kept.wantedNanos >= REPEAT_NANOS) {
             kept.wantedNanos = nowNanos;
-            wanted.add(kept.key(key), kept.mark.hlc());
+            wanted.add(kept.key(key), markHlc);
         }
     }
 
@@ -74,9 +98,7 @@ final class OwnedChains {
         if (!isAwaited || host.nanos() - kept.usedNanos > PATIENCE_NANOS) {
             return true;
         }
-        if (kept.checkpoint == null) {
-            kept.tree.shed();
-        }
+        kept.tree.shed();
         if (kept.replay == null) {
             want(kept);
         }

@@ -6,6 +6,9 @@ import io.ringtail.engine.record.RecordCursor;
 
 /** What a {@link ResidentStripe} needs of its store. Unless a method says otherwise, its caller holds the lock. */
 public interface ResidentHost extends RecordReader {
+    /** A position in the log, and the {@link #replayNanos} of all that lies before it. */
+    record LogStart(long position, long replayNanos) {}
+
     /** Merges and logs a record that says nothing new, so no listener hears of it. */
     void writeBack(Key key, Record record);
 
@@ -19,7 +22,13 @@ public interface ResidentHost extends RecordReader {
     long floor(int database);
 
     /** A position from which a replay may begin, and finds all that is logged from now on. */
-    long logStart();
+    LogStart logStart();
+
+    /** About how long a start would take to read all that the log has been given. */
+    long replayNanos();
+
+    /** How long a start may take for the log, and again for applying its deltas. */
+    long replayNanosMax();
 
     /** Bytes that the log has been given. */
     long loggedBytes();
@@ -31,6 +40,9 @@ public interface ResidentHost extends RecordReader {
 
     /** Without the lock: hands what was written back to the log. */
     void append();
+
+    /** Without the lock: pauses after a step of a write-back while flushes are behind. */
+    void keepPace();
 
     /** Without the lock: reads the header of a collection, and scans the records from its first member on. */
     RecordCursor scanMembers(Key key, int type, Record header);

@@ -175,7 +175,7 @@ public final class ResidentSession implements ResidentCursor.Meter {
             return;
         }
         ResidentStripe residents = all.ofToken(kept.token);
-        residents.dirty.changed(kept);
+        residents.dirty.changed(kept, size);
         // A long removal changes as many pages as many deltas do.
         kept.deltaCount += kept.tree.hasRemovals() ? FEW_DELTAS : 0;
         residents.host.logDelta(kept.key(key), kept.tree.hlc(), kept.tree.actor(), array, offset, size);
@@ -195,6 +195,7 @@ public final class ResidentSession implements ResidentCursor.Meter {
             for (long rest = usedStripes; rest != 0; rest &= rest - 1) {
                 ResidentStripe residents = all.at(Long.numberOfTrailingZeros(rest));
                 residents.freeRetired();
+                residents.owned.shedOverdrawing();
                 residents.grown();
             }
         } finally {

@@ -45,6 +45,7 @@ final class ResidentStripe {
     final ResidentTable table;
     final TreeMemory memory;
     final DirtyTrees dirty;
+    final ScatteredTrees scattered;
     final OwnedChains owned;
     final ElementPacker packer;
 
@@ -85,6 +86,7 @@ final class ResidentStripe {
         this.memory = new TreeMemory(budgetBytes < TINY_BUDGET_BYTES ? TreeMemory.Shape.TINY : TreeMemory.Shape.USUAL);
         this.table = new ResidentTable(seed);
         this.dirty = new DirtyTrees(this, budgetBytes);
+        this.scattered = new ScatteredTrees(host, budgetBytes);
         this.owned = new OwnedChains(host, all.chainLimits(), all.wantedCheckpoints());
         this.packer = new ElementPacker(this);
     }
@@ -215,7 +217,7 @@ final class ResidentStripe {
         return usedBytes() > budgetBytes + budgetBytes / 8;
     }
 
-    private boolean needsEviction() {
+    boolean needsEviction() {
         return usedBytes() > budgetBytes - budgetBytes / (bucketsPassed == 0 ? 8 : 4);
     }
 
@@ -248,7 +250,7 @@ final class ResidentStripe {
             hasEvicted = !dirty.isWriting() && evictSome();
             freeRetired();
             report();
-            isPressed = isAllDue || needsEviction();
+            isPressed = isAllDue || needsEviction() || dirty.isOverdue();
         } finally {
             unlock();
         }
@@ -295,7 +297,7 @@ final class ResidentStripe {
         } else if (hasChance || !needsEviction()) {
             resident.isUsed = false;
         } else if (resident instanceof KeptTree tree && tree.isDirty()) {
-            tree.isEvicted = true;
+            tree.fate = tree.fate == KeptTree.Fate.STAYS ? KeptTree.Fate.EVICTED : tree.fate;
             dirty.begin(tree);
         } else if (!(resident instanceof KeptChain chain) || owned.evict(chain)) {
             remove(resident);
@@ -304,11 +306,14 @@ final class ResidentStripe {
 
     /** A write-back has ended. If eviction has waited for it, only what has changed meanwhile stays in memory. */
     void written(KeptTree kept) {
-        if (kept.isEvicted && kept.isDirty()) {
+        if (kept.fate == KeptTree.Fate.STAYS) {
+            return;
+        }
+        if (kept.isDirty()) {
             kept.tree.shed();
-        } else if (kept.isEvicted) {
+        } else {
             remove(kept);
         }
-        kept.isEvicted = false;
+        kept.fate = KeptTree.Fate.STAYS;
     }
 }

@@ -32,6 +32,9 @@ public final class Residents implements AutoCloseable {
     /** The sum of what the stripes have last said that they use. */
     final AtomicLong reportedBytes = new AtomicLong();
 
+    /** About how long a start would take to apply all deltas of this run. */
+    final AtomicLong deltaReplayNanos = new AtomicLong();
+
     private final ChainLimits chainLimits;
     private final WantedCheckpoints wantedCheckpoints = new WantedCheckpoints();
     private final ResidentStripe[] stripes;
@@ -160,6 +163,11 @@ public final class Residents implements AutoCloseable {
             start = stripe.dirty.logStartBefore(start);
         }
         return start;
+    }
+
+    /** Whether all changes are records. */
+    public boolean areWrittenBack() {
+        return lock.callLocked(() -> logStartBefore(Long.MAX_VALUE) == Long.MAX_VALUE);
     }
 
     /** The time of the last delta. */

@@ -68,9 +68,14 @@ public final class TreeCheckpoint {
         return stepCount == 0 || (chain.checkpoint() instanceof Chain.Checkpoint seen && seen.stepCount() == stepCount);
     }
 
-    /** Makes the pages of the next step. */
-    public void advance(Chain chain) {
-        long bytesMax = Math.clamp(2L * (chain.bytes() - chainBytes), stepBytes, STEP_TIMES_MAX * stepBytes);
+    /**
+     * Makes the pages of the next step.
+     *
+     * @param isPressed whether memory is short, of which each leaf takes more that changes before it is written
+     */
+    public void advance(Chain chain, boolean isPressed) {
+        long wantedBytes = isPressed ? Long.MAX_VALUE : 2L * (chain.bytes() - chainBytes);
+        long bytesMax = Math.clamp(wantedBytes, stepBytes, STEP_TIMES_MAX * stepBytes);
         chainBytes = chain.bytes();
         pages.clear();
         pageBytes = 0;

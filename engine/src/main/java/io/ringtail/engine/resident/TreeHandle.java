@@ -67,7 +67,8 @@ public final class TreeHandle {
         if (!residents().all.takesChanges()
                 || !residents().hasRoom()
                 || !TreeHeader.hasSoleRoot(header)
-                || residents().find(key) != null) {
+                || residents().find(key) != null
+                || residents().scattered.has(key.token(), TreeHeader.root(header))) {
             return false;
         }
         KeptTree kept = new KeptTree(key, header, residents().memory);
@@ -115,7 +116,7 @@ public final class TreeHandle {
     public Tree change(long hlc) {
         checkBudget();
         checkSwept();
-        if (kept().isAwaited) {
+        if (kept().isAwaited || kept().fate == KeptTree.Fate.SCATTERED) {
             session.patience.checkMayWait();
         }
         cursor.open(kept(), kept().tree, hlc);

@@ -22,6 +22,13 @@ final class Balancer {
     /** Fewer unsaved values are no batch: each later change of their leaf would write them again. */
     private static final int INLINED_COUNT_MIN = 4;
 
+    /**
+     * When a balancing has rewritten so many leaves for each child that a page may have, small batches stay above their
+     * leaves, however large that page gets. Otherwise a long chain of scattered changes would bring the whole tree onto
+     * the heap. The next change that reaches such a page passes them down.
+     */
+    private static final int LEAVES_PER_FANOUT = 32;
+
     /** Where the changes of a leaf lie. */
     private enum Growth {
         BEFORE,
@@ -31,6 +38,7 @@ final class Balancer {
 
     private final TreeShape shape;
     private final Draft draft;
+    private int rewrittenLeafCount;
 
     Balancer(TreeShape shape, Draft draft) {
         this.shape = shape;
@@ -40,6 +48,7 @@ final class Balancer {
     /** A root with the same keys that is small enough. */
     Page balance(Page given) {
         Page root = given;
+        rewrittenLeafCount = 0;
         while (true) {
             root = root.isLeaf() ? root : new Inner(root).drain(shape.rootBytes(), Integer.MAX_VALUE);
             Page only = root.children.length == 1 ? root.children[0].unsaved() : null;
@@ -268,6 +277,7 @@ final class Balancer {
 
         private void fill(int child) {
             Page before = draft.take(children.get(child), height - 1);
+            rewrittenLeafCount += before.isLeaf() ? 1 : 0;
             Run batch = takeChanges(child);
             Growth growth = growth(before, batch);
             if (growth == Growth.AMONG) {
@@ -313,7 +323,9 @@ final class Balancer {
 
         /** Returns how many children the page has become. */
         private int replace(int first, int count, Page page) {
-            Page drained = page.isLeaf() ? page : new Inner(page).drain(shape.pageBytes(), shape.pageBytes() / 4 * 3);
+            boolean sparesLeaves = page.height == 1 && rewrittenLeafCount > LEAVES_PER_FANOUT * shape.fanout();
+            int bytesMax = sparesLeaves ? Integer.MAX_VALUE : shape.pageBytes();
+            Page drained = page.isLeaf() ? page : new Inner(page).drain(bytesMax, shape.pageBytes() / 4 * 3);
             List<Child> made = split(children.get(first).low(), drained);
             children.subList(first, first + count).clear();
             children.addAll(first, made);

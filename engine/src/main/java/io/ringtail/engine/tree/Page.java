@@ -53,6 +53,10 @@ public final class Page {
         return bytes;
     }
 
+    public int height() {
+        return height;
+    }
+
     boolean isLeaf() {
         return height == 0;
     }

@@ -95,6 +95,17 @@ public final class ResidentTree {
         return tree;
     }
 
+    /** The number of entries that a stored root has. */
+    public static long countOf(ByteBuffer storedRoot) {
+        long[] summary = new long[PageFormat.summarySize(storedRoot)];
+        return PageFormat.readRoot(storedRoot.duplicate(), new Writers(), summary, new Run(0, 0))
+                .count();
+    }
+
+    public int moveCount() {
+        return moveCount;
+    }
+
     public long[] copySummary() {
         return summary.clone();
     }
@@ -437,9 +448,8 @@ public final class ResidentTree {
 
     // ---- memory
 
-    /** Lets go of all nodes that are stored as they are. Not during a write-back, whose pages are not stored yet. */
+    /** Lets go of all nodes that are stored as they are. The pages of a write-back are not stored before it ends. */
     public void shed() {
-        assert writeBack == null;
         // A sweep needs its leaves.
         if (removals.isEmpty()) {
             moveCount++;
@@ -450,7 +460,7 @@ public final class ResidentTree {
     private void shed(Node node) {
         for (int i = 0; node instanceof Inner inner && i < inner.childCount; i++) {
             Node child = inner.children[i];
-            if (child.origin == null) {
+            if (child.origin == null || (writeBack != null && child.origin.id.hlc() == writeBack.hlc())) {
                 shed(child);
             } else {
                 inner.set(i, child.origin);

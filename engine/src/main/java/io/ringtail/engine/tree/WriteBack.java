@@ -83,11 +83,15 @@ public final class WriteBack {
     public static List<PageId> possibleIds(long hlc, long actor, int pageCount) {
         List<PageId> ids = new ArrayList<>();
         for (int i = 0; i < pageCount; i++) {
-            int number = ResidentTree.FIRST_PAGE_NUMBER + i;
-            ids.add(new PageId(hlc, Writers.writerOf(actor), number));
-            ids.add(new PageId(hlc, Writers.writerOf(actor), number | PageId.PLAIN_LEAF));
+            PageId id = idOf(hlc, actor, i);
+            ids.add(id);
+            ids.add(new PageId(hlc, id.writer(), id.number() | PageId.PLAIN_LEAF));
         }
         return ids;
+    }
+
+    public static PageId idOf(long hlc, long actor, int index) {
+        return new PageId(hlc, Writers.writerOf(actor), ResidentTree.FIRST_PAGE_NUMBER + index);
     }
 
     private static void removeValues(ResidentTree tree, Node node, Set<PageId> ids) {

@@ -269,6 +269,9 @@ class ResidentTreesPropertyTest {
         if (store.residents().of(key(tree)).find(key(tree)) instanceof KeptTree kept) {
             store.residents().of(key(tree)).dirty.begin(kept);
             boolean ignored = kept.writing != null && kept.writing.pages().step();
+            if (random.nextBoolean()) {
+                kept.tree.shed();
+            }
         }
     }
 

@@ -104,6 +104,9 @@ public final class ProtocolVersion {
     /** From which on gossip tells the time that a node goes by. */
     public static final int AGREED_TIME = 14;
 
+    /** A checkpoint frees its old pages in steps. An older leader would leave them behind. */
+    public static final int FREE_LISTS = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -95,6 +95,16 @@ final class StoreEvents implements StoreListener {
     }
 
     @Override
+    public void replaying(ReplayPhase phase, long doneBytes, long totalBytes) {
+        String what = switch (phase) {
+            case LOG -> "replaying the commit log";
+            case DELTAS -> "applying the logged changes of collections";
+            case FLUSHES -> "writing the replayed data to tables";
+        };
+        LOG.info("{}: {} of {} MiB", what, doneBytes >> 20, totalBytes >> 20);
+    }
+
+    @Override
     public void tornTailCut(Path file, long offset, long bytes) {
         LOG.warn("{}: the last {} bytes, from offset {}, were not whole; they were never acknowledged as durable and were cut",
                 file, bytes, offset);

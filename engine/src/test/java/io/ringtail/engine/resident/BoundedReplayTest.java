@@ -1,0 +1,152 @@
+package io.ringtail.engine.resident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreListener;
+import io.ringtail.engine.StoreListener.ReplayPhase;
+import io.ringtail.engine.StoreOptions;
+import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.StoreSources;
+import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.CollectionType;
+import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.Record;
+import io.ringtail.engine.tree.EntryBytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a start has to do after a crash stays small, however many cheap bytes the log might hold. */
+class BoundedReplayTest implements Patience, StoreListener {
+    private static final Key TREE = new Key().set(0, new byte[] {'t'});
+    private static final Key STRING = new Key().set(0, new byte[] {'s'});
+    private static final int WRITES = 100_000;
+
+    private final SimulatedFileSystem files = new SimulatedFileSystem();
+    private final Map<ReplayPhase, Long> totalBytes = new EnumMap<>(ReplayPhase.class);
+    private long hlc = 100;
+    private long nanos;
+    private long nanosPerReading;
+    private Store store;
+    private StoreSession data;
+    private ResidentSession residents;
+
+    @Override
+    public boolean mayWait() {
+        return true;
+    }
+
+    @Override
+    public void checkMayWait() {}
+
+    @Override
+    public void replaying(ReplayPhase phase, long done, long total) {
+        assertThat(done).isBetween(0L, total);
+        totalBytes.put(phase, total);
+    }
+
+    /** No bound in bytes is ever reached. */
+    private void open(long segmentBytes) throws IOException {
+        StoreSources system = StoreSources.SYSTEM;
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(files)
+                .withoutThreads()
+                .withSources(new StoreSources(system.wallMillis(), () -> nanos += nanosPerReading, system.randoms()))
+                .withSizes(64 << 10, 32 << 20, 1 << 20, segmentBytes);
+        store = Store.open(options, this);
+        data = store.session();
+        residents = new ResidentSession(
+                store.residents(), (key, into, mayWait) -> TreeRecords.read(data, key, into, mayWait), this);
+    }
+
+    private void killAndStart() throws IOException {
+        long ignored = store.append();
+        data.close();
+        store.abandon();
+        nanosPerReading = 1_000_000_000;
+        open(4 << 20);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        data.close();
+        store.close();
+    }
+
+    private void write(int count, IntConsumer one) throws IOException {
+        for (int i = 0; i < count; i++) {
+            int number = i;
+            store.writeLock().runLocked(() -> one.accept(number));
+            if (i % 500 == 499) {
+                long ignored = store.append();
+                while (store.runMaintenance()) {
+                    data.release();
+                }
+            }
+        }
+    }
+
+    private void setString() {
+        data.merge(STRING, new Record().setValue(++hlc, store.actor(), 0, new byte[1], 0, 1));
+    }
+
+    private void put(long number, int valueBytes) {
+        TreeHandle handle = new TreeHandle(residents);
+        if (!handle.find(TREE, CollectionType.LIST, null)) {
+            TreeRecords records = new TreeRecords(data, TREE, ++hlc, store.actor());
+            records.tree.add(new EntryBytes().addByte(0), new byte[1], 0, 1);
+            records.save();
+            assertThat(handle.admit(TREE, records.header)).isTrue();
+        }
+        handle.change(++hlc).put(new EntryBytes().addLong(number), new EntryBytes().add(new byte[valueBytes]));
+        residents.commit();
+        residents.end();
+    }
+
+    private long storedCount() {
+        return new TreeRecords(data, TREE, ++hlc, store.actor()).tree.count();
+    }
+
+    @Test
+    void manySmallRecordsAreNotAllReplayed() throws IOException {
+        open(4 << 20);
+        write(WRITES, _ -> setString());
+        killAndStart();
+        assertThat(store.statistics().replayedEntries()).isLessThan(WRITES / 4);
+    }
+
+    @Test
+    void manySmallDeltasAreNotAllApplied() throws IOException {
+        open(4 << 20);
+        write(WRITES, number -> put(number % 10, number % 3));
+        long loggedBytes = store.statistics().logBytesWritten();
+        killAndStart();
+        assertThat(totalBytes.get(ReplayPhase.DELTAS)).isLessThan(loggedBytes / 8);
+        assertThat(storedCount()).isEqualTo(11);
+    }
+
+    @Test
+    void oneOldDeltaDoesNotKeepTheLogOfAllOtherKeys() throws IOException {
+        open(512 << 10);
+        write(1, number -> put(number, 1));
+        write(WRITES / 3, _ -> setString());
+        killAndStart();
+        assertThat(store.statistics().replayedEntries()).isLessThan(WRITES / 4);
+        assertThat(storedCount()).isEqualTo(2);
+    }
+
+    @Test
+    void aStartTellsItsProgressAndThenTakesWrites() throws IOException {
+        open(4 << 20);
+        write(2000, number -> put(number, 1000));
+        killAndStart();
+        assertThat(store.refusal()).isNull();
+        assertThat(totalBytes).containsOnlyKeys(ReplayPhase.values());
+        assertThat(storedCount()).isEqualTo(2001);
+    }
+}
