@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class NodeThreadsRuleTest {
     private static final Pattern OTHER_WAY = Pattern.compile("(new|extends)"
             + " [\\w.]*\\b(Thread|FastThreadLocalThread|Timer|ForkJoinPool|\\w*EventLoopGroup|DefaultThreadFactory)\\b"
+            + "(?!\\[)"
             + "|Thread(\\.of[A-Z]|\\.startVirtual|::new)|[uU]ncaughtExceptionHandler\\(");
     private static final Pattern POOL = Pattern.compile("Executors\\.new|new \\w*ThreadPoolExecutor");
     private static final Set<String> OUTSIDE_OF_NODES = Set.of("bench", "simulation", "testkit", "tools");

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,11 @@ class OlderProgramsTest {
         Path backups = directory.resolve("backups");
         try (LocalCluster cluster = LocalCluster.start(directory, nodes, "partitions", "16", "warm-up-max", "0");
                 Clients clients = new Clients()) {
+            // A member learns within a second that no other member runs an older program.
+            cluster.await(
+                    "the last version",
+                    () -> IntStream.range(0, nodes)
+                            .allMatch(i -> cluster.node(i).allSpeak(ProtocolVersion.LATEST)));
             Clients.await(clients.open(cluster.port(0)), "SET key value", "OK");
             assertThat(Tools.ringtail("backup", backups, "--port", cluster.port(0)))
                     .isZero();
