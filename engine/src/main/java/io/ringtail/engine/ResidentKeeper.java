@@ -4,6 +4,7 @@ import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.resident.Residents.Maintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -64,7 +65,7 @@ final class ResidentKeeper {
         try {
             return residents.maintain(isDiskShort, rest.wantsWriteBack());
         } catch (UncheckedIOException e) {
-            context.listener().backgroundFailure("write-back", e.getCause());
+            context.listener().backgroundFailure("write-back", Objects.requireNonNull(e.getCause()));
         } catch (OutOfMemoryError e) {
             context.listener().backgroundFailure("write-back", new IOException("there is not enough memory now", e));
         }

@@ -90,6 +90,7 @@ final class Rest {
         }
     }
 
+    /** Any thread may ask. */
     boolean wantsWriteBack() {
         return phase == Phase.WRITING_BACK && !isUsed;
     }
