@@ -265,7 +265,7 @@ class ArchitectureTest {
                             "server.session", "server.tls")),
             Map.entry("server.tls", List.of("server.config", "server.loop")),
             Map.entry("server.config", List.of()),
-            Map.entry("server.metrics", List.of("engine.io")),
+            Map.entry("server.metrics", List.of()),
             Map.entry(
                     "server.session",
                     List.of("protocol", "engine.record", "cluster.collection", "cluster.view", "cluster.message",

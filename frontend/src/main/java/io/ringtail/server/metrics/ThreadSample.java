@@ -1,7 +1,5 @@
 package io.ringtail.server.metrics;
 
-import io.ringtail.engine.io.SystemThread;
-import io.ringtail.engine.io.SystemThread.Activity;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,16 +17,16 @@ public final class ThreadSample {
 
     private final Thread loop;
     private final LongTurn.Cause awaited;
-    private final Map<String, Activity> others;
+    private final Map<String, ThreadActivity> others;
     private final Map<String, String> places = new ConcurrentHashMap<>();
 
     /** Waits for no other thread. */
     ThreadSample(Thread loop) {
         this.loop = loop;
         boolean awaitsLock = loop.getState() != Thread.State.RUNNABLE;
-        others = SystemThread.active();
-        others.remove(SystemThread.nameOf(Thread.currentThread()));
-        boolean awaitsDisk = others.remove(SystemThread.nameOf(loop)) == Activity.AWAITS_DISK;
+        others = ThreadActivity.active();
+        others.remove(ThreadActivity.nameOf(Thread.currentThread()));
+        boolean awaitsDisk = others.remove(ThreadActivity.nameOf(loop)) == ThreadActivity.AWAITS_DISK;
         awaited = awaitsLock ? LongTurn.Cause.LOCK : awaitsDisk ? LongTurn.Cause.DISK : LongTurn.Cause.CPU;
     }
 
@@ -37,8 +35,8 @@ public final class ThreadSample {
         places.put(loop.getName(), placeOf(loop));
         Thread[] threads = new Thread[2 * Thread.activeCount()];
         for (Thread thread : Arrays.copyOf(threads, Thread.enumerate(threads))) {
-            if (thread.getState() == Thread.State.RUNNABLE && others.containsKey(SystemThread.nameOf(thread))) {
-                places.put(SystemThread.nameOf(thread), placeOf(thread));
+            if (thread.getState() == Thread.State.RUNNABLE && others.containsKey(ThreadActivity.nameOf(thread))) {
+                places.put(ThreadActivity.nameOf(thread), placeOf(thread));
             }
         }
     }
@@ -61,8 +59,9 @@ public final class ThreadSample {
     /** One for the loop, and one for each other thread that was active. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(loop.getName() + places.getOrDefault(loop.getName(), "")));
-        others.forEach((name, activity) -> lines.add(
-                name + (activity == Activity.RUNS ? " runs" : " waits for the disk") + places.getOrDefault(name, "")));
+        others.forEach((name, activity) -> lines.add(name
+                + (activity == ThreadActivity.RUNS ? " runs" : " waits for the disk")
+                + places.getOrDefault(name, "")));
         return lines;
     }
 }
