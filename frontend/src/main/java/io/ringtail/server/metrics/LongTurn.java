@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A turn of an event loop that has kept its clients waiting. Safe for concurrent use.
  *
- * @param processorNanos that the loop's thread has had meanwhile
+ * @param processorNanos about what the loop's thread has had meanwhile
  * @param collectorNanos for which the garbage collector has stopped all threads meanwhile
  * @param sample null if the watching thread has not run during the turn
  */

@@ -11,22 +11,25 @@ import org.jspecify.annotations.Nullable;
 public final class TurnTimer {
     private static final long NO_TURN = 0;
 
-    /** Reading the clocks takes a microsecond, so not each turn does it. The parts of a turn may be off by so much. */
-    private static final long CLOCKS_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
+    /** The collector's clock is not read in each turn. So a pause may count that has ended so long before the turn. */
+    private static final long CLOCK_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** A sample takes a millisecond or two. An overloaded node, whose turns are all long, gets only a few a second. */
-    private static final long NANOS_PER_SAMPLE = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A sample takes a millisecond or two. An overloaded node, whose turns are all long, gets one a second. */
+    private static final long NANOS_PER_SAMPLE = TimeUnit.SECONDS.toNanos(1);
 
     private static final long SAVED_NANOS_MAX = 32 * NANOS_PER_SAMPLE;
 
     private record Sampled(long turnNanos, ThreadSample sample) {}
 
+    /** How much processor time the loop had had at a moment. Only long turns ask, because it takes a system call. */
+    private record Reading(long nanos, long processorNanos) {}
+
     private final LongTurns all;
+    private volatile @Nullable Reading reading;
     private final AtomicLong turnNanos = new AtomicLong(NO_TURN);
     private volatile @Nullable Thread thread;
     private volatile @Nullable Sampled sampled;
-    private long clocksNanos = System.nanoTime() - CLOCKS_AGE_NANOS_MAX;
-    private long processorNanos;
+    private long clockNanos = System.nanoTime() - CLOCK_AGE_NANOS_MAX;
     private long collectorNanos;
 
     /** Confined to the watching thread. */
@@ -41,9 +44,8 @@ public final class TurnTimer {
         if (turnNanos.getPlain() != NO_TURN) {
             return;
         }
-        if (nowNanos - clocksNanos >= CLOCKS_AGE_NANOS_MAX) {
-            clocksNanos = nowNanos;
-            processorNanos = ownProcessorNanos();
+        if (nowNanos - clockNanos >= CLOCK_AGE_NANOS_MAX) {
+            clockNanos = nowNanos;
             collectorNanos = CollectorPauses.nanosOfProcess();
             thread = Thread.currentThread();
             all.noteTurn(nowNanos);
@@ -57,28 +59,42 @@ public final class TurnTimer {
         if (beginNanos == NO_TURN || nowNanos - beginNanos < LongTurns.LONG_NANOS) {
             return;
         }
+        long pausedNanos = CollectorPauses.nanosOfProcess() - collectorNanos;
         LongTurn turn = new LongTurn(
                 Instant.now().truncatedTo(ChronoUnit.MILLIS),
                 Thread.currentThread().getName(),
                 nowNanos - beginNanos,
-                ownProcessorNanos() - processorNanos,
-                CollectorPauses.nanosOfProcess() - collectorNanos,
+                Math.min(workedNanos(beginNanos, nowNanos), Math.max(0, nowNanos - beginNanos - pausedNanos)),
+                pausedNanos,
                 sampled instanceof Sampled(long ofTurn, ThreadSample sample) && ofTurn == beginNanos ? sample : null);
         all.add(turn);
     }
 
-    private static long ownProcessorNanos() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    /** Goes by the part of the turn since the watching thread has seen it. 0 if even that thread had no core. */
+    private long workedNanos(long beginNanos, long endNanos) {
+        Reading first = reading;
+        if (first == null || first.nanos - beginNanos < 0 || endNanos - first.nanos <= 0) {
+            return 0;
+        }
+        double share =
+                (double) (processorNanosOf(Thread.currentThread()) - first.processorNanos) / (endNanos - first.nanos);
+        return (long) (Math.clamp(share, 0, 1) * (endNanos - beginNanos));
+    }
+
+    private static long processorNanosOf(Thread loop) {
+        return ManagementFactory.getThreadMXBean().getThreadCpuTime(loop.threadId());
     }
 
     /** Takes one sample of a turn that is on its way to being long. For the watching thread. */
     void look(long nowNanos) {
         long beginNanos = turnNanos.get();
-        if (beginNanos != NO_TURN
-                && nowNanos - beginNanos >= LongTurns.LOOK_NANOS
-                && !(sampled instanceof Sampled last && last.turnNanos == beginNanos)
-                && nowNanos - samplesPaidNanos >= 0
-                && thread instanceof Thread loop) {
+        Thread loop = thread;
+        boolean isSeen = reading instanceof Reading last && last.nanos - beginNanos > 0;
+        if (loop == null || beginNanos == NO_TURN || nowNanos - beginNanos < LongTurns.LOOK_NANOS || isSeen) {
+            return;
+        }
+        reading = new Reading(nowNanos, processorNanosOf(loop));
+        if (nowNanos - samplesPaidNanos >= 0) {
             samplesPaidNanos += Math.max(0, nowNanos - samplesPaidNanos - SAVED_NANOS_MAX) + NANOS_PER_SAMPLE;
             ThreadSample sample = new ThreadSample(loop);
             sampled = new Sampled(beginNanos, sample);
