@@ -64,7 +64,7 @@ public final class SlotSync {
 
     public void start() {
         at.node.repairSlotsBy((memberId, ring, slots, told) ->
-                at.loop.execute(() -> antiEntropy.repairSlots(memberId, ring, slots, told)));
+                at.loop.execute(() -> antiEntropy.repairSlotsAtOnce(memberId, ring, slots, told)));
         at.loop.execute(this::look);
     }
 

@@ -341,7 +341,15 @@ public final class AntiEntropy {
      * @param told whether that has been done for all of them; not from within this call
      */
     public void repairSlots(long memberId, Ring ring, BitSet slots, Consumer<Boolean> told) {
-        Surroundings begun = Objects.requireNonNull(started);
+        repairSlots(Objects.requireNonNull(started), memberId, ring, slots, told);
+    }
+
+    /** The same for clients that wait. It neither keeps to {@code repair-rate} nor uses that up. */
+    public void repairSlotsAtOnce(long memberId, Ring ring, BitSet slots, Consumer<Boolean> told) {
+        repairSlots(Objects.requireNonNull(started).unlimited(), memberId, ring, slots, told);
+    }
+
+    private void repairSlots(Surroundings begun, long memberId, Ring ring, BitSet slots, Consumer<Boolean> told) {
         List<RepairJobs.Job> jobs = RepairJobs.ofSlots(ring, selfId, memberId, slots);
         RepairListener listener = report -> told.accept(!jobs.isEmpty() && report.isWhole());
         begun.loop().execute(new RepairRound(begun, ring, jobs, 0, listener)::next);
