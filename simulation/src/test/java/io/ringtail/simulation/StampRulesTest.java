@@ -96,26 +96,6 @@ final class StampRulesTest {
     }
 
     @Test
-    void aFollowerThatIsOnlyBusyCausesNoComparison() {
-        List<MessageType> sent = new ArrayList<>();
-        String reply = play(Set.of(), (stage, keys) -> {
-            stage.lose((from, to, type) -> from == B && type == MessageType.STAMPS);
-            stage.crash(B, 10);
-            stage.pass(3000);
-            stage.lose((from, to, type) -> {
-                if (from == A) {
-                    sent.add(type);
-                }
-                return from == B && type == MessageType.STAMPS;
-            });
-            stage.pause(C, 60);
-            return stage.ask(A, "INCR " + keys.getFirst());
-        });
-        assertThat(reply).isEqualTo("1");
-        assertThat(sent).contains(MessageType.PROPOSE).doesNotContain(MessageType.COMPARE);
-    }
-
-    @Test
     void aCountStopsAtAGap() {
         needs(Flaw.GAP_IGNORED, "1", "nil", (stage, keys) -> {
             keepBehind(stage, C);

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * The followers that do not count in one round of a proposal, because they cannot confirm its {@link TrustedReads}.
@@ -18,23 +17,15 @@ import java.util.function.IntSupplier;
  * <p>Confined to the proposal's loop.
  */
 final class DoubtedReads {
-    private static final long LOOK_MILLIS = 10;
-
-    /**
-     * How long a follower that has not answered is waited for. A busy one must not be taken for silent: a comparison
-     * for each proposal would keep all replicas busy, and their slots out of sync.
-     */
-    private static final int LOOKS_MAX = 25;
+    /** How long the other followers may take before the slots are compared. */
+    private static final long PATIENCE_MILLIS = 10;
 
     private final ShardLoop at;
     private final Ring ring;
     private final TrustedReads reads;
-    private final IntSupplier openCount;
     private final Map<Long, Consumer<Boolean>> doubters = new TreeMap<>();
 
-    /** @param openCount of the followers that the round waits for, the doubters included */
-    DoubtedReads(ShardLoop at, Ring ring, TrustedReads reads, IntSupplier openCount) {
-        this.openCount = openCount;
+    DoubtedReads(ShardLoop at, Ring ring, TrustedReads reads) {
         this.at = at;
         this.ring = ring;
         this.reads = reads;
@@ -43,15 +34,7 @@ final class DoubtedReads {
     /** @param decided is told once whether the reads were right */
     void add(long memberId, Consumer<Boolean> decided) {
         doubters.put(memberId, decided);
-        at.later(LOOK_MILLIS, () -> look(memberId, 1));
-    }
-
-    private void look(long memberId, int count) {
-        if (doubters.containsKey(memberId) && openCount.getAsInt() > doubters.size() && count < LOOKS_MAX) {
-            at.later(LOOK_MILLIS, () -> look(memberId, count + 1));
-        } else {
-            compare(memberId);
-        }
+        at.later(PATIENCE_MILLIS, () -> compare(memberId));
     }
 
     /** A majority has confirmed the reads. */

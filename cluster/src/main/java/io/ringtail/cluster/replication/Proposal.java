@@ -322,7 +322,7 @@ final class Proposal {
                 doubtDecided(memberId, isHeld, true);
                 return;
             }
-            doubts = doubts == null ? new DoubtedReads(at, shards.ring, reads, () -> unanswered) : doubts;
+            doubts = doubts == null ? new DoubtedReads(at, shards.ring, reads) : doubts;
             doubts.add(memberId, wereRight -> doubtDecided(memberId, isHeld, wereRight));
         }
 
