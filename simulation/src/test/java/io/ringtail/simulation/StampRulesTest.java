@@ -95,6 +95,44 @@ final class StampRulesTest {
         assertThat(reply).isEqualTo("1");
     }
 
+    /** The follower misses a write, and then begins a comparison that never ends. */
+    private static void takeOutOfSync(Stage stage, int follower, String key) {
+        stage.lose((from, to, type) -> type == COMPARE || type == WRITE || (to == follower && type == PROPOSE));
+        set(stage, A, key);
+        stage.lose((from, to, type) -> type == COMPARE || type == WRITE);
+        set(stage, A, key);
+        stage.pass(500);
+        assertThat(stage.ask(follower, "INFO cluster")).contains("cluster_slots_out_of_sync:1");
+    }
+
+    @Test
+    void followersThatAreOutOfSyncInDifferentSlotsConfirmAProposalTogether() {
+        List<MessageType> sent = new ArrayList<>();
+        String reply = play(Set.of(), (stage, keys) -> {
+            takeOutOfSync(stage, B, keys.get(0));
+            takeOutOfSync(stage, C, keys.get(1));
+            stage.lose((from, to, type) -> (from == A && !sent.add(type)) || type == COMPARE || type == WRITE);
+            return stage.ask(A, "INCR " + keys.get(0) + ";INCR " + keys.get(1));
+        });
+
+        assertThat(reply).isEqualTo("2");
+        assertThat(sent).contains(PROPOSE).doesNotContain(COMPARE, READ);
+    }
+
+    @Test
+    void aFollowerThatIsOnlyBusyCausesNoComparison() {
+        List<MessageType> sent = new ArrayList<>();
+        String reply = play(Set.of(), (stage, keys) -> {
+            takeOutOfSync(stage, B, keys.getFirst());
+            stage.lose((from, to, type) -> (from == A && !sent.add(type)) || type == COMPARE || type == WRITE);
+            stage.pause(C, 60);
+            return stage.ask(A, "INCR " + keys.getFirst());
+        });
+
+        assertThat(reply).isEqualTo("2");
+        assertThat(sent).contains(PROPOSE).doesNotContain(COMPARE);
+    }
+
     @Test
     void aCountStopsAtAGap() {
         needs(Flaw.GAP_IGNORED, "1", "nil", (stage, keys) -> {

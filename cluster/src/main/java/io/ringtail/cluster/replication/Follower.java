@@ -4,6 +4,7 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.shard.LocalShards;
@@ -11,6 +12,7 @@ import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.ProposalStamps;
 import io.ringtail.cluster.stamp.TrustedReads;
+import io.ringtail.cluster.stamp.TrustedReads.Doubts;
 import io.ringtail.cluster.stamp.TrustedReads.Finding;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.AbridgedNotes;
@@ -59,7 +61,8 @@ public final class Follower {
         // Abridged keys cannot be read before the bases are locked, so the leader tells their stripes.
         long stripes = isAbridged ? in.readLong() : 0;
         ProposalStamps stamps = ProposalStamps.read(in, epoch, node.stamps.layout());
-        Finding reads = judgeReads(from, epoch, in);
+        Doubts doubts = judgeReads(from, epoch, in);
+        Finding reads = doubts.worst();
         Runnable passOn = readAnswers(from, in);
         // A proposal that no replica holds can be taken back, so that its commands run again.
         boolean mayHold = reads == Finding.OUT_OF_SYNC && body.length > 0 && LogEntry.awaitsCommit(body[0]);
@@ -68,7 +71,7 @@ public final class Follower {
             if (body.length > 0 && body[0] != LogEntry.CHECK && !LogEntry.awaitsCommit(body[0])) {
                 repeats.expect(proposalId);
             }
-            answerProposal(from, id, admitted == Verdict.ACCEPTED ? Verdict.UNCONFIRMED : admitted, false, passOn);
+            answer(from, id, admitted == Verdict.ACCEPTED ? Verdict.UNCONFIRMED : admitted, doubts);
             return;
         }
         if (isAbridged) {
@@ -78,7 +81,7 @@ public final class Follower {
                 if (verdict == Verdict.NO_BASE) {
                     repeats.expect(proposalId);
                 }
-                answerProposal(from, id, verdict, true, passOn);
+                answerProposal(from, id, verdict, doubts, true, passOn);
             });
             return;
         }
@@ -93,14 +96,14 @@ public final class Follower {
             } else if (verdict == Verdict.ACCEPTED && reads != Finding.CONFIRMED) {
                 verdict = Verdict.HELD_UNCONFIRMED;
             }
-            answerProposal(from, id, verdict, body[0] != LogEntry.CHECK, passOn);
+            answerProposal(from, id, verdict, doubts, body[0] != LogEntry.CHECK, passOn);
         });
     }
 
-    private Finding judgeReads(ReplyPath from, long epoch, MessageReader in) {
+    private Doubts judgeReads(ReplyPath from, long epoch, MessageReader in) {
         boolean areNamed = from.version() >= ProtocolVersion.TRUSTED_READS;
-        Finding found = areNamed ? TrustedReads.judge(in, epoch, node.stamps.layout()) : Finding.CONFIRMED;
-        return node.has(Flaw.TRUSTED_READ_UNCONFIRMED) ? Finding.CONFIRMED : found;
+        Doubts found = areNamed ? TrustedReads.judge(in, epoch, node.stamps.layout()) : Doubts.NONE;
+        return node.has(Flaw.TRUSTED_READ_UNCONFIRMED) ? Doubts.NONE : found;
     }
 
     /** Returns the step that passes on the {@link AnswerAhead}s at the end of a proposal. */
@@ -172,23 +175,32 @@ public final class Follower {
         }
     }
 
-    private void answerProposal(ReplyPath to, long id, Verdict verdict, boolean hasChanges, Runnable passOn) {
+    private void answerProposal(
+            ReplyPath to, long id, Verdict verdict, Doubts doubts, boolean hasChanges, Runnable passOn) {
         if (node.has(Flaw.REPLY_BEFORE_ACCEPTANCE)) {
             at.later(0, passOn);
         }
         if ((!verdict.isAcceptance() && verdict != Verdict.HELD_UNCONFIRMED) || !hasChanges) {
-            admission.send(to, MessageType.PROPOSE_REPLY, id, verdict);
+            answer(to, id, verdict, doubts);
             if (verdict.isAcceptance() && passOn != NO_ANSWERS) {
                 at.later(0, passOn);
             }
             return;
         }
         at.afterLog(failure -> whenUnthrottled(() -> {
-            admission.send(to, MessageType.PROPOSE_REPLY, id, failure == null ? verdict : Verdict.UNLOGGED);
+            answer(to, id, failure == null ? verdict : Verdict.UNLOGGED, doubts);
             if (failure == null) {
                 passOn.run();
             }
         }));
+    }
+
+    private void answer(ReplyPath to, long id, Verdict verdict, Doubts doubts) {
+        MessageWriter out = admission.answer(at.message, MessageType.PROPOSE_REPLY, id, verdict);
+        if (verdict.isDoubt()) {
+            doubts.write(out);
+        }
+        to.send(out.bytes(), 0, out.size());
     }
 
     private void whenUnthrottled(Runnable acknowledge) {

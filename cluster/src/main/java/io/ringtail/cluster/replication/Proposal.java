@@ -20,6 +20,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -317,13 +318,16 @@ final class Proposal {
             failed(memberId, false);
         }
 
-        private void doubted(long memberId, boolean isHeld) {
+        private void doubted(long memberId, BitSet doubted, boolean isHeld) {
             if (isOver) {
                 doubtDecided(memberId, isHeld, true);
                 return;
             }
-            doubts = doubts == null ? new DoubtedReads(at, shards.ring, reads) : doubts;
-            doubts.add(memberId, wereRight -> doubtDecided(memberId, isHeld, wereRight));
+            // The majority may need any follower now.
+            hurriedId = 0;
+            doubts = doubts == null ? new DoubtedReads(at, shards.ring, reads, councils, accepted) : doubts;
+            doubts.add(memberId, doubted, wereRight -> doubtDecided(memberId, isHeld, wereRight));
+            evaluate();
         }
 
         private void doubtDecided(long memberId, boolean isHeld, boolean wereReadsRight) {
@@ -374,8 +378,8 @@ final class Proposal {
                 sendWhole(memberId, reads);
                 return;
             }
-            if (verdict == Verdict.UNCONFIRMED || verdict == Verdict.HELD_UNCONFIRMED) {
-                doubted(memberId, verdict == Verdict.HELD_UNCONFIRMED);
+            if (verdict.isDoubt()) {
+                doubted(memberId, reads.readDoubted(in), verdict == Verdict.HELD_UNCONFIRMED);
                 return;
             }
             if (!isUnhurried(memberId)) {
@@ -449,6 +453,8 @@ final class Proposal {
                     parts.forEach(part -> part.listener().metFullDisk(whose));
                 }
                 giveUp(refusal);
+            } else if (doubts != null) {
+                doubts.review(unanswered);
             }
         }
 

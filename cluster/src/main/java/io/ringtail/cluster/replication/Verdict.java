@@ -35,6 +35,11 @@ public enum Verdict {
         return this == ACCEPTED || this == UNSTORED;
     }
 
+    /** Whether the answer goes on with the reads that the replica doubts. */
+    boolean isDoubt() {
+        return this == UNCONFIRMED || this == HELD_UNCONFIRMED;
+    }
+
     /** Reads how an answer begins, and passes on what it tells of a later epoch. */
     public static Verdict read(long memberId, MessageReader in, RingView ringView) {
         Verdict verdict = ALL[in.readVarint(ALL.length - 1)];

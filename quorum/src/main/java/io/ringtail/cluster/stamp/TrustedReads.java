@@ -1,5 +1,6 @@
 package io.ringtail.cluster.stamp;
 
+import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import java.util.ArrayList;
@@ -21,6 +22,20 @@ public final class TrustedReads {
         OUT_OF_SYNC,
         /** It has got a record that came in no proposal. */
         STRAY
+    }
+
+    /**
+     * What a follower cannot confirm. Nobody changes it.
+     *
+     * @param indexes of the reads in their proposal
+     */
+    public record Doubts(Finding worst, BitSet indexes) {
+        public static final Doubts NONE = new Doubts(Finding.CONFIRMED, new BitSet());
+
+        public void write(MessageWriter out) {
+            byte[] bits = indexes.toByteArray();
+            out.writeBytes(bits, 0, bits.length);
+        }
     }
 
     private record Read(SlotStamp slot, int shortBase) {}
@@ -52,16 +67,38 @@ public final class TrustedReads {
         }
     }
 
-    /** Reads them from a proposal of an epoch, and returns the worst finding of this follower. */
-    public static Finding judge(MessageReader in, long epoch, StampLayout layout) {
+    /** Reads them from a proposal of an epoch, and returns what this follower cannot confirm. */
+    public static Doubts judge(MessageReader in, long epoch, StampLayout layout) {
         Finding worst = Finding.CONFIRMED;
-        for (int left = in.remaining() == 0 ? 0 : in.readVarint(in.remaining()); left > 0; left--) {
+        BitSet doubted = null;
+        int count = in.remaining() == 0 ? 0 : in.readVarint(in.remaining());
+        for (int index = 0; index < count; index++) {
             int position = in.readVarint(Integer.MAX_VALUE);
             int shortBase = in.readInt();
             Finding found = position < layout.size() ? layout.at(position).judge(shortBase) : Finding.OUT_OF_SYNC;
-            worst = found.compareTo(worst) > 0 && !isReceiving(position, epoch, layout) ? found : worst;
+            if (found != Finding.CONFIRMED && !isReceiving(position, epoch, layout)) {
+                worst = found.compareTo(worst) > 0 ? found : worst;
+                doubted = doubted == null ? new BitSet() : doubted;
+                doubted.set(index);
+            }
         }
-        return worst;
+        return doubted == null ? Doubts.NONE : new Doubts(worst, doubted);
+    }
+
+    /** Reads what {@link Doubts#write} has written of these reads, and returns their indexes. */
+    public BitSet readDoubted(MessageReader in) {
+        BitSet doubted = BitSet.valueOf(in.readBytes((reads.size() + Byte.SIZE - 1) / Byte.SIZE));
+        if (doubted.isEmpty() || doubted.length() > reads.size()) {
+            throw new MalformedMessageException("doubts about " + doubted + " of " + reads.size() + " reads");
+        }
+        return doubted;
+    }
+
+    /** Those with some indexes. */
+    public TrustedReads only(BitSet indexes) {
+        TrustedReads chosen = new TrustedReads();
+        indexes.stream().forEach(index -> chosen.reads.add(reads.get(index)));
+        return chosen;
     }
 
     /**
