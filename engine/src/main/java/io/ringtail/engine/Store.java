@@ -61,7 +61,7 @@ public final class Store implements Closeable {
      * fills a store without threads. Durable after {@link CommitLogReplay#end} and {@link #flush}.
      */
     public CommitLogReplay unlogged() {
-        return parts.recovery.replayInto(new HashMap<>(), new DeltaReplay());
+        return parts.recovery.replayInto(new HashMap<>(), new DeltaReplay(), 0);
     }
 
     // ---- reading
@@ -296,6 +296,11 @@ public final class Store implements Closeable {
      */
     public boolean mayHaveForgotten() {
         return parts.directory.mayHaveForgotten();
+    }
+
+    /** Whether the last run has ended without a clean stop. */
+    public boolean beganAfterCrash() {
+        return parts.directory.beganAfterCrash();
     }
 
     /** Whether {@link #mayHaveForgotten} because the directory is a copy, which may be of any age. */

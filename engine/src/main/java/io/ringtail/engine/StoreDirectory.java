@@ -45,6 +45,7 @@ final class StoreDirectory implements Closeable {
     private static final long ATTRIBUTE_MOUNT = 7;
     private static final long ATTRIBUTE_ALL_SYNCED = 8;
     private static final long ATTRIBUTE_AMNESIA = 9;
+    private static final long ATTRIBUTE_RECORDS_FROM = 10;
 
     /** The value of that attribute for a copy. It is 1 after a power cut. */
     private static final long AMNESIA_OF_COPY = 2;
@@ -63,6 +64,8 @@ final class StoreDirectory implements Closeable {
     private final long nodeId;
     private final long incarnation;
     private final boolean beganAsCopy;
+    private final boolean beganAfterCrash;
+    private final long recordsFromAtStart;
     /** Whether this run has acknowledged no write before its sync. Written under the manifest lock, as is the next. */
     private volatile boolean isAllSynced;
 
@@ -84,6 +87,8 @@ final class StoreDirectory implements Closeable {
         this.place = files.place(path);
         this.mount = files.mount(path);
         this.nodeId = attribute(ATTRIBUTE_NODE_ID, 0);
+        this.recordsFromAtStart = attribute(ATTRIBUTE_RECORDS_FROM, 0);
+        this.beganAfterCrash = attribute(ATTRIBUTE_CLEAN, 0) == 0;
         this.incarnation = nextIncarnation(randoms);
         this.isAllSynced = isAllSynced;
         this.beganAsCopy = isCopy() || attribute(ATTRIBUTE_AMNESIA, 0) == AMNESIA_OF_COPY;
@@ -171,13 +176,20 @@ final class StoreDirectory implements Closeable {
     }
 
     private ManifestState ofThisRun(ManifestState state) {
+        // A repair may have cut the log, and then this run gives the same positions to other records.
+        long recordsFrom = state.attributes().getOrDefault(ATTRIBUTE_RECORDS_FROM, 0L);
         return state.withDataVersion(dataVersion)
+                .withAttribute(ATTRIBUTE_RECORDS_FROM, recordsFrom == recordsFromAtStart ? 0 : recordsFrom)
                 .withAttribute(ATTRIBUTE_INCARNATION, incarnation)
                 .withAttribute(ATTRIBUTE_CLEAN, 0)
                 .withAttribute(ATTRIBUTE_PLACE, place)
                 .withAttribute(ATTRIBUTE_MOUNT, mount)
                 .withAttribute(ATTRIBUTE_ALL_SYNCED, isAllSynced ? 1 : 0)
                 .withAttribute(ATTRIBUTE_AMNESIA, mayBeOldCopy() ? AMNESIA_OF_COPY : mayHaveForgotten ? 1 : 0);
+    }
+
+    boolean beganAfterCrash() {
+        return beganAfterCrash;
     }
 
     boolean mayBeOldCopy() {
@@ -278,6 +290,20 @@ final class StoreDirectory implements Closeable {
     LogPosition replayStart() {
         ManifestState state = manifest.state();
         return new LogPosition(state.logSegment(), state.logOffset());
+    }
+
+    /** The position before which the replay needs no records, as the last run has noted it; or 0. */
+    long recordsFromAtStart() {
+        return recordsFromAtStart;
+    }
+
+    /**
+     * @param start of the next replay
+     * @param recordsFrom later than that if the log in between is kept only for the deltas of trees
+     */
+    static ManifestState withReplay(ManifestState state, LogPosition start, LogPosition recordsFrom) {
+        return state.withLogPosition(start.segmentId(), start.offset())
+                .withAttribute(ATTRIBUTE_RECORDS_FROM, start.equals(recordsFrom) ? 0 : recordsFrom.toLong());
     }
 
     /**

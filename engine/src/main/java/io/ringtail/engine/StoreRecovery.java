@@ -57,13 +57,16 @@ final class StoreRecovery {
         this.progress = new ReplayProgress(context.listener(), options.sources().nanos());
     }
 
-    CommitLogReplay replayInto(Map<Long, byte[]> noted, DeltaReplay deltas) {
+    /** @param recordsFrom the log before this position is read only for its deltas and notes */
+    CommitLogReplay replayInto(Map<Long, byte[]> noted, DeltaReplay deltas, long recordsFrom) {
         return new CommitLogReplay() {
             private boolean isListed = true;
+            private boolean needsRecords = true;
 
             @Override
             public void frame(long position) {
                 isListed = position >= listedFrom;
+                needsRecords = position >= recordsFrom;
             }
 
             @Override
@@ -79,11 +82,13 @@ final class StoreRecovery {
 
             @Override
             public void record(Key key, Record record) throws IOException {
-                context.writeLock().lock();
-                try {
-                    MemtableWriter ignored = memtables.putIntoMemtable(null, key, record, false);
-                } finally {
-                    context.writeLock().unlock();
+                if (needsRecords || DeltaReplay.mayBeLoggedAhead(key, record)) {
+                    context.writeLock().lock();
+                    try {
+                        MemtableWriter ignored = memtables.putIntoMemtable(null, key, record, false);
+                    } finally {
+                        context.writeLock().unlock();
+                    }
                 }
                 deltas.met(key, record);
                 list(key);
@@ -103,7 +108,9 @@ final class StoreRecovery {
 
             @Override
             public void patch(Key key, ValuePatch patch) throws IOException {
-                replayPatch(key, patch);
+                if (needsRecords) {
+                    replayPatch(key, patch);
+                }
                 list(key);
                 flushReplayed();
             }
@@ -149,7 +156,7 @@ final class StoreRecovery {
                         .withSources(
                                 options.sources().nanos(), options.sources().randoms()),
                 directory.replayStart(),
-                replayInto(noted, deltas),
+                replayInto(noted, deltas, directory.recordsFromAtStart()),
                 context.writeLock().frameLock(),
                 admission.new LogEvents());
     }

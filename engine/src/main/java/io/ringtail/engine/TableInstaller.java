@@ -101,7 +101,7 @@ final class TableInstaller {
         synchronized (backups) {
             backups.archiveBefore(start);
             synchronized (directory) {
-                install(state -> state.withLogPosition(start.segmentId(), start.offset()), List.of(), added, flushed);
+                install(state -> StoreDirectory.withReplay(state, start, wanted), List.of(), added, flushed);
             }
         }
         heldBackStart = start.equals(wanted) ? null : wanted;

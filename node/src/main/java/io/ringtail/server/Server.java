@@ -28,6 +28,7 @@ import io.ringtail.server.session.Pause;
 import io.ringtail.server.session.Sessions;
 import io.ringtail.server.waiting.WaitQueues;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * by one thread; {@code SHUTDOWN} only asks that thread ({@link #awaitStop}).
  */
 public final class Server implements AutoCloseable {
+    /** After a crash the warm-up ends when the process has used so much. */
+    public static final Duration CRASH_START_CPU_TIME = Duration.ofMillis(3500);
+
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
     private final DataSource data;
@@ -154,7 +158,7 @@ public final class Server implements AutoCloseable {
         data.start(port);
         services.security().awaitHeard();
         if (data.othersServe()) {
-            listener.warmUp(() -> skipsWarmUp);
+            listener.warmUp(() -> skipsWarmUp || (data.beganAfterCrash() && hasUsedUpCrashStart()));
         }
         if (cluster != null) {
             cluster.node().leadership().warmsUp(false);
@@ -167,6 +171,12 @@ public final class Server implements AutoCloseable {
             LOG.info("clients are served with TLS on port {}", tlsPort());
         }
         return port;
+    }
+
+    /** Nobody has planned for the absence of a node that has crashed, so its warm-up gets only what the replay leaves. */
+    private static boolean hasUsedUpCrashStart() {
+        Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(CRASH_START_CPU_TIME);
+        return used.compareTo(CRASH_START_CPU_TIME) >= 0;
     }
 
     /** Ends what {@link #open} does for clients that will not come, if it is at that. Safe for concurrent use. */

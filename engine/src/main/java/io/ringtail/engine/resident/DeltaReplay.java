@@ -125,6 +125,11 @@ public final class DeltaReplay implements AutoCloseable {
         }
     }
 
+    /** The tombstone of a replaced page may be in the log long before a memtable gets it. */
+    public static boolean mayBeLoggedAhead(Key key, Record record) {
+        return key.hasSubkey() && isPage(key) && !record.isLive(0);
+    }
+
     private static boolean isPage(Key key) {
         CollectionType type = CollectionType.of(key.bytes()[key.subkeyOffset()]);
         return type != null && type.isTree() && MemberKeys.memberSize(key) == PageId.SIZE;

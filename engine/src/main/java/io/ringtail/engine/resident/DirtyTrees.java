@@ -34,6 +34,12 @@ final class DirtyTrees {
     /** A step ends earlier if its code is not compiled yet, or if its memory is new. */
     private static final long STEP_NANOS_MAX = 500_000;
 
+    /**
+     * The steps of an overdue write-back are so many times as long. A busy event loop lets one step in per turn, so
+     * short steps would never catch up with it, and the deltas that a start has to apply would have no bound.
+     */
+    private static final int OVERDUE_STEP_TIMES = 10;
+
     /** What a header counts for in a step. */
     private static final int HEADER_BYTES = 1024;
 
@@ -191,8 +197,9 @@ final class DirtyTrees {
             if (kept == null) {
                 return false;
             }
-            long endNanos = host.nanos() + STEP_NANOS_MAX;
-            for (stepBytes = 0; kept != null && cold == null && stepBytes < STEP_BYTES; kept = choice.get()) {
+            long times = isOverdue() ? OVERDUE_STEP_TIMES : 1;
+            long endNanos = host.nanos() + times * STEP_NANOS_MAX;
+            for (stepBytes = 0; kept != null && cold == null && stepBytes < times * STEP_BYTES; kept = choice.get()) {
                 cold = advance(kept, isInSection) ? null : kept;
                 if (host.nanos() - endNanos > 0) {
                     break;

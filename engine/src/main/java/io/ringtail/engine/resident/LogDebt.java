@@ -25,9 +25,9 @@ final class LogDebt {
     private static final long MOVE_NANOS = 300;
 
     /** The larger a sorted set is, the more often a change misses the caches or has to read its leaf. */
-    private static final long ENTRIES_PER_FURTHER_NANO = 2500;
+    private static final long ENTRIES_PER_FURTHER_NANO = 600;
 
-    private static final long FURTHER_NANOS_MAX = 2000;
+    private static final long FURTHER_NANOS_MAX = 5000;
 
     private static final int EARLY_COUNT = 6;
     private static final long EARLY_NANOS = 30_000_000;

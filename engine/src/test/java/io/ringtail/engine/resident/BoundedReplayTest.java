@@ -12,6 +12,8 @@ import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.resident.Residents.Maintenance;
+import io.ringtail.engine.sstable.Lookup;
 import io.ringtail.engine.tree.EntryBytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ class BoundedReplayTest implements Patience, StoreListener {
     private final SimulatedFileSystem files = new SimulatedFileSystem();
     private final Map<ReplayPhase, Long> totalBytes = new EnumMap<>(ReplayPhase.class);
     private long hlc = 100;
+    private long flushedEntries;
     private long nanos;
     private long nanosPerReading;
     private Store store;
@@ -48,6 +51,11 @@ class BoundedReplayTest implements Patience, StoreListener {
     public void replaying(ReplayPhase phase, long done, long total) {
         assertThat(done).isBetween(0L, total);
         totalBytes.put(phase, total);
+    }
+
+    @Override
+    public void flushed(long entries, long memtableBytes, long tableBytes, long tookNanos) {
+        flushedEntries += entries;
     }
 
     /** No bound in bytes is ever reached. */
@@ -91,8 +99,12 @@ class BoundedReplayTest implements Patience, StoreListener {
         }
     }
 
-    private void setString() {
-        data.merge(STRING, new Record().setValue(++hlc, store.actor(), 0, new byte[1], 0, 1));
+    private static Key numbered(int number) {
+        return new Key().set(0, new byte[] {(byte) (number >> 8), (byte) number});
+    }
+
+    private void setString(Key key) {
+        data.merge(key, new Record().setValue(++hlc, store.actor(), 0, new byte[1], 0, 1));
     }
 
     private void put(long number, int valueBytes) {
@@ -115,7 +127,7 @@ class BoundedReplayTest implements Patience, StoreListener {
     @Test
     void manySmallRecordsAreNotAllReplayed() throws IOException {
         open(4 << 20);
-        write(WRITES, _ -> setString());
+        write(WRITES, _ -> setString(STRING));
         killAndStart();
         assertThat(store.statistics().replayedEntries()).isLessThan(WRITES / 4);
     }
@@ -134,10 +146,43 @@ class BoundedReplayTest implements Patience, StoreListener {
     void oneOldDeltaDoesNotKeepTheLogOfAllOtherKeys() throws IOException {
         open(512 << 10);
         write(1, number -> put(number, 1));
-        write(WRITES / 3, _ -> setString());
+        write(WRITES / 3, _ -> setString(STRING));
         killAndStart();
         assertThat(store.statistics().replayedEntries()).isLessThan(WRITES / 4);
         assertThat(storedCount()).isEqualTo(2);
+    }
+
+    @Test
+    void flushedRecordsStayOutOfTheMemtableAlthoughADeltaKeepsTheirLog() throws IOException {
+        open(4 << 20);
+        write(1, number -> put(number, 1));
+        int count = 3000;
+        write(count, number -> setString(numbered(number)));
+        flushedEntries = 0;
+
+        killAndStart();
+        store.flush();
+
+        assertThat(flushedEntries).isLessThan(count / 2);
+        assertThat(storedCount()).isEqualTo(2);
+        for (int number = 0; number < count; number++) {
+            assertThat(data.get(numbered(number), new Record(), true)).isEqualTo(Lookup.FOUND);
+        }
+    }
+
+    @Test
+    void anOverdueWriteBackTakesLongerSteps() throws IOException {
+        open(4 << 20);
+        for (int i = 0; i < WRITES / 4; i++) {
+            int number = i;
+            store.writeLock().runLocked(() -> put(number, 100));
+        }
+        long ignored = store.append();
+        long bytesBefore = store.statistics().logBytesWritten();
+
+        assertThat(store.residents().maintain(false, false)).isEqualTo(Maintenance.URGENT);
+
+        assertThat(store.statistics().logBytesWritten() - bytesBefore).isGreaterThan(1 << 20);
     }
 
     @Test

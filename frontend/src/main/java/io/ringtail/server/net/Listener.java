@@ -130,7 +130,7 @@ public final class Listener {
      */
     public void warmUp(BooleanSupplier isSkipped) {
         int millisMax = services.configuration().integer(Settings.WARM_UP_MAX);
-        if (millisMax == 0) {
+        if (millisMax == 0 || isSkipped.getAsBoolean()) {
             return;
         }
         WarmUp.run(this::connect, millisMax, isSkipped);

@@ -303,6 +303,11 @@ public final class ClusterDataSource implements DataSource {
         return othersServe;
     }
 
+    @Override
+    public boolean beganAfterCrash() {
+        return store.beganAfterCrash();
+    }
+
     /** For backups. */
     public Store store() {
         return store;

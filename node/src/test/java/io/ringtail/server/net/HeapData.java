@@ -69,6 +69,8 @@ final class HeapData implements DataSource {
     /** Whether there are others that serve clients meanwhile. */
     boolean othersServe;
 
+    boolean beganAfterCrash;
+
     @Override
     public MemoryBudget memory() {
         return memory;
@@ -82,6 +84,11 @@ final class HeapData implements DataSource {
     @Override
     public boolean othersServe() {
         return othersServe;
+    }
+
+    @Override
+    public boolean beganAfterCrash() {
+        return beganAfterCrash;
     }
 
     /** Whether every turn that writes has a little for other nodes. */

@@ -3,6 +3,7 @@ package io.ringtail.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.server.Server;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -44,6 +45,22 @@ class WarmUpTest {
                     .doesNotContain("cmdstat_get", "cmdstat_set", "errorstat", "keys=");
             assertThat(client.ask("SELECT", "254")).isEqualTo("+OK");
             assertThat(client.ask("SELECT", "255")).startsWith("-ERR");
+        }
+    }
+
+    @Test
+    void aServerThatHasCrashedAndUsedUpItsStartServesClientsAtOnce() throws IOException {
+        ProcessHandle process = ProcessHandle.current();
+        while (process.info().totalCpuDuration().orElseThrow().compareTo(Server.CRASH_START_CPU_TIME) < 0) {
+            Thread.onSpinWait();
+        }
+        HeapData data = new HeapData();
+        data.othersServe = true;
+        data.beganAfterCrash = true;
+        try (TestServer server = new TestServer(data, "warm-up-max", "1000");
+                RawClient client = new RawClient(server.port)) {
+            assertThat(client.ask("PING")).isEqualTo("+PONG");
+            assertThat(data.keys(WarmUp.DATABASE)).isZero();
         }
     }
 

@@ -71,6 +71,11 @@ public interface DataSource extends AutoCloseable {
         return false;
     }
 
+    /** Whether the last run has ended without a clean stop. */
+    default boolean beganAfterCrash() {
+        return false;
+    }
+
     /**
      * What counts commands and the work of event loops, for who tells others of it. Called once, before {@link #start}.
      */
