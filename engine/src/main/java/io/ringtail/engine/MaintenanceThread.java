@@ -5,8 +5,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of a {@link Flusher}, a {@link Compactor} or a {@link ResidentKeeper}, and the way to wake it. In a store
- * without threads it only remembers that it was woken.
+ * One of a store's {@link Maintainers}, and the way to wake it. In a store without threads it only remembers that it
+ * was woken.
  * Safe for concurrent use. No other lock is taken under its monitor.
  */
 final class MaintenanceThread {

@@ -25,11 +25,18 @@ final class MemtableHandle {
     /** See {@link DeadBytes#allowanceBytes}; 0 unless it was replaced because most of it was dead. */
     volatile long allowanceBytes;
 
+    /** What it had used when it became the active one. */
+    final long emptyBytes;
+
+    /** Up to where its pages have been asked for. Written by the {@link Prefaulter}. */
+    volatile long prefaultedBytes;
+
     private final AtomicInteger references = new AtomicInteger();
 
     MemtableHandle(Memtable memtable, LogPosition logStart) {
         this.memtable = memtable;
         this.logStart = logStart;
+        this.emptyBytes = memtable.usedBytes();
     }
 
     void retain() {

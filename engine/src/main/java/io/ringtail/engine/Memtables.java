@@ -189,6 +189,12 @@ final class Memtables {
         old.close();
     }
 
+    void maybePrefault() {
+        if (Prefaulter.isDue(view.active)) {
+            work.prefaulting().wake();
+        }
+    }
+
     /** Makes a memtable ahead of need, so that no writer waits for its memory to be prepared. */
     void prepareSpare() {
         prepareSpare(options.memtableBytes());

@@ -54,6 +54,7 @@ final class StoreParts {
 
     private final StoreContext context;
     private final ResidentKeeper keeper;
+    private final Prefaulter prefaulter;
     private final Reclaimer reclaimer;
     private final BlockCache blockCache;
     private final ReadAhead readAhead;
@@ -68,8 +69,7 @@ final class StoreParts {
         this.reclaimer = reclaimer;
         writeLock = new WriteLock(options.cores() > 1, this::needsWholeLock);
         log = new StoreLog(writeLock, directory.replayStart());
-        Maintainers maintainers =
-                new Maintainers(new MaintenanceThread(), new MaintenanceThread(), new MaintenanceThread());
+        Maintainers maintainers = new Maintainers();
         memtables = new Memtables(options, directory, writeLock, log, reclaimer, maintainers);
         changeList = new ChangeList(
                 new ChangeList.Place(
@@ -111,6 +111,7 @@ final class StoreParts {
         TableWork shared = new TableWork(admission, rest, tableWriter, installer);
         flusher = new Flusher(context, shared, residents);
         keeper = new ResidentKeeper(context, shared, residents);
+        prefaulter = new Prefaulter(context);
         compactor = new Compactor(context, shared, compactionOptions, pacer);
         recovery = new StoreRecovery(context, writes, residents, admission, flusher);
 
@@ -121,6 +122,7 @@ final class StoreParts {
         admission.lookAtDisk();
         flusher.start();
         keeper.start();
+        prefaulter.start();
         compactor.start();
         spills.start();
     }
@@ -289,6 +291,7 @@ final class StoreParts {
             spills.stop();
             compactor.stop();
             keeper.stop();
+            prefaulter.stop();
             flusher.stop();
             if (!isClean) {
                 log.commitLog().abandon();

@@ -278,6 +278,7 @@ final class StoreWrites {
         if (active.isDue || active.memtable.isOverfull()) {
             memtables.rotateIfActive(active);
         }
+        memtables.maybePrefault();
         return log.commitLog().append();
     }
 

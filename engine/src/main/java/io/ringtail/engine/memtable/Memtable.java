@@ -1,5 +1,6 @@
 package io.ringtail.engine.memtable;
 
+import io.ringtail.engine.io.MemoryAdvice;
 import io.ringtail.engine.io.Region;
 import io.ringtail.engine.io.Regions;
 import io.ringtail.engine.lock.WriteLock;
@@ -177,6 +178,11 @@ public final class Memtable implements AutoCloseable {
     /** Bytes used of the capacity, the index' table and superseded records included. */
     public long usedBytes() {
         return index.used();
+    }
+
+    /** Has the pages from one offset up to another put in place, within the capacity. Writers may be using them. */
+    public void prefault(long from, long to) {
+        boolean ignored = MemoryAdvice.supplyNow(region.address() + from, Math.min(to, capacityBytes) - from);
     }
 
     public long capacityBytes() {

@@ -15,6 +15,8 @@ public final class MemoryAdvice {
     /** Since Linux 5.14. */
     private static final int MADV_POPULATE_READ = 22;
 
+    private static final int MADV_POPULATE_WRITE = 23;
+
     private static final long MADVISE = LinuxCalls.find("madvise");
 
     private MemoryAdvice() {}
@@ -41,6 +43,16 @@ public final class MemoryAdvice {
      */
     public static boolean mapNow(long address, long size) {
         return advise(address, size, MADV_POPULATE_READ);
+    }
+
+    /**
+     * Puts the pages of anonymous memory in place that hold {@code [address, address + size)}. Their content stays.
+     *
+     * @return whether there are any, and they are in place
+     */
+    public static boolean supplyNow(long address, long size) {
+        long from = address & -PageSize.BYTES;
+        return size > 0 && advise(from, address + size - from, MADV_POPULATE_WRITE);
     }
 
     /**

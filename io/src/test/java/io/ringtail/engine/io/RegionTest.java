@@ -107,4 +107,16 @@ class RegionTest {
         }
         assertThat(MemoryAdvice.useHugePages(4096, MemoryAdvice.HUGE_PAGE_BYTES)).as("none whole").isFalse();
     }
+
+    @Test
+    void pagesAreSuppliedWithoutChangingWhatTheyHold() {
+        try (Region region = Regions.allocate(1 << 20)) {
+            region.putLong(5000, 42);
+            assumeTrue(MemoryAdvice.mapNow(region.address() + 8192 & -8192, 1), "needs Linux 5.14");
+
+            assertThat(MemoryAdvice.supplyNow(region.address() + 4999, 100_000)).isTrue();
+
+            assertThat(region.getLong(5000)).isEqualTo(42);
+        }
+    }
 }
