@@ -9,21 +9,40 @@ import io.ringtail.server.command.NamedDatabases;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.session.Topic;
 
-/** The indexes of a transaction's first and last command on data that conflict with a {@link Concern}. Immutable. */
-record Conflicts(int first, int last) {
+/**
+ * The indexes of a transaction's first and last command on data that conflict with a {@link Concern}. Immutable.
+ *
+ * @param lastBinding the last one that is a reason to refuse the transaction
+ */
+record Conflicts(int first, int last, int lastBinding) {
     /** @param databases the selected one for each command */
     static Conflicts find(Concern concern, QueuedTransaction queued, int[] databases) {
         int first = Integer.MAX_VALUE;
         int last = -1;
+        int lastBinding = -1;
         for (int i = 0; i < queued.count(); i++) {
             Command command = queued.command(i);
             if (!QueuedTransaction.isDeferred(command)
                     && conflicts(concern, command, queued.request(i), databases[i])) {
                 first = Math.min(first, i);
                 last = i;
+                lastBinding = binds(concern, command) ? i : lastBinding;
             }
         }
-        return new Conflicts(first, last);
+        return new Conflicts(first, last, lastBinding);
+    }
+
+    /**
+     * A script matters to the definitions of indexes only if it flushes a database. {@code EVAL} matters to the cache
+     * of scripts only by leaving its own text there, which a server may evict at any time.
+     */
+    private static boolean binds(Concern concern, Command command) {
+        return switch (concern.subject()) {
+            case INDEXES -> !command.has(CommandFlag.SCRIPT);
+            case CACHED_SCRIPTS ->
+                !command.name().equals("eval") && !command.name().equals("eval_ro");
+            case LISTING, READ_KEYS, WRITTEN_KEYS, FUNCTIONS -> true;
+        };
     }
 
     /** Whether it matters if a command on data, in the database {@code selected}, runs earlier or later. */

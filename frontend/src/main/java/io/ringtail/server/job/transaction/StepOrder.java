@@ -84,10 +84,10 @@ public final class StepOrder {
                     && !queued.watched().isEmpty()) {
                 obstacle = name(index) + " cannot run between 'watch' and ";
             }
-            if (conflicts.last() > index) {
-                if (obstacle != null) {
-                    return new Refused(obstacle + name(conflicts.last()) + " in a transaction; send it by itself");
-                }
+            if (obstacle != null && conflicts.lastBinding() > index) {
+                return new Refused(obstacle + name(conflicts.lastBinding()) + " in a transaction; send it by itself");
+            }
+            if (obstacle == null && conflicts.last() > index) {
                 earlyCount = i + 1;
             }
         }
