@@ -98,6 +98,7 @@ final class LogRewrite {
             context.writeLock().unlock();
         }
         long ignored = log.append();
+        log.maybePrepareSegment();
         return true;
     }
 }

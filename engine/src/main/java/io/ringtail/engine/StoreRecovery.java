@@ -61,12 +61,21 @@ final class StoreRecovery {
     CommitLogReplay replayInto(Map<Long, byte[]> noted, DeltaReplay deltas, long recordsFrom) {
         return new CommitLogReplay() {
             private boolean isListed = true;
-            private boolean needsRecords = true;
+            private boolean needsRecords = recordsFrom == 0;
 
             @Override
             public void frame(long position) {
                 isListed = position >= listedFrom;
-                needsRecords = position >= recordsFrom;
+            }
+
+            @Override
+            public long recordsFrom() {
+                return recordsFrom;
+            }
+
+            @Override
+            public void recordsBegin() {
+                needsRecords = true;
             }
 
             @Override

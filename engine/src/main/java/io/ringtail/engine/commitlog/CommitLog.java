@@ -139,7 +139,7 @@ public final class CommitLog implements Closeable {
     public LogPosition restart() {
         long position = segments.appended();
         FrameBuffer frame = frame();
-        if (frame.hasHeaders) {
+        if (frame.needsRestart) {
             // If two restarts share a position, a replay from there may be meant for the first one.
             frame.addRestart(position == lastRestart ? LogFormat.NO_POSITION : position);
         }
@@ -166,6 +166,8 @@ public final class CommitLog implements Closeable {
     /** Adds entries that were encoded ahead to the next frame, and empties the batch. The caller holds the lock. */
     public void addAll(FrameBuffer batch) {
         frame().addAll(batch);
+        // These entries may be older than those of earlier frames, so no replay may begin with them.
+        pending.needsRestart = true;
         batch.reset();
     }
 
@@ -248,7 +250,7 @@ public final class CommitLog implements Closeable {
                 FrameBuffer swap = writing;
                 writing = pending;
                 pending = swap;
-                pending.hasHeaders |= writing.hasHeaders;
+                pending.needsRestart |= writing.needsRestart;
                 isWriting = true;
             }
         } finally {
@@ -276,6 +278,16 @@ public final class CommitLog implements Closeable {
         IOException failed = segments.failure();
         if (failed != null) {
             throw new CommitLogFailedException(failed);
+        }
+    }
+
+    /**
+     * Makes the next segment if that is due. Blocks on the disk. A thread that writes in bulk calls this between its
+     * appends. Otherwise it outruns the log's thread, and all writers wait while a segment is made.
+     */
+    public void maybePrepareSegment() {
+        if (segments.wantsPreparation()) {
+            segments.prepareSegment();
         }
     }
 

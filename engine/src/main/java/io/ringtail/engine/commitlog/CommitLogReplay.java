@@ -14,6 +14,14 @@ public interface CommitLogReplay {
     /** The entries of the frame at a position follow. */
     default void frame(long position) {}
 
+    /** A {@linkplain CommitLog#restart restart} before which all records are held elsewhere too; or 0. */
+    default long recordsFrom() {
+        return 0;
+    }
+
+    /** The records from here on may be held nowhere else. A start tells this at least once. */
+    default void recordsBegin() {}
+
     /** A start has read so much of its log. */
     default void progress(long readBytes, long totalBytes) {}
 

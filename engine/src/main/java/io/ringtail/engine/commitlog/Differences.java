@@ -41,6 +41,9 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     /** Until the restart entry with this position, records are left out. */
     private long awaitedRestart = LogFormat.NO_POSITION;
 
+    /** The restart entry at which the target needs records. */
+    private long recordsRestart = LogFormat.NO_POSITION;
+
     Differences(CommitLogReplay target, Losses losses) {
         this.target = target;
         this.losses = losses;
@@ -51,6 +54,21 @@ final class Differences implements CommitLogReplay, AutoCloseable {
         awaitedRestart = position;
     }
 
+    /** Tells the target {@link #recordsBegin} at a restart entry that {@link RestartAhead} has found. */
+    void beginRecordsAtRestart(long position) {
+        recordsRestart = position;
+    }
+
+    @Override
+    public long recordsFrom() {
+        return target.recordsFrom();
+    }
+
+    @Override
+    public void recordsBegin() {
+        target.recordsBegin();
+    }
+
     private boolean hasBegun() {
         return awaitedRestart == LogFormat.NO_POSITION;
     }
@@ -58,6 +76,9 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     @Override
     public void restart(long position) {
         bases.clear();
+        if (position == recordsRestart && position != LogFormat.NO_POSITION) {
+            target.recordsBegin();
+        }
         if (position == awaitedRestart) {
             awaitedRestart = LogFormat.NO_POSITION;
         }

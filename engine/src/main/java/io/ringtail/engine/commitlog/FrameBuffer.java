@@ -49,8 +49,11 @@ public final class FrameBuffer implements AutoCloseable {
     private ByteBuffer buffer;
     private int entryCount;
 
-    /** Whether it has ever had a header, or the entries of a buffer that had. A {@link #reset} does not change this. */
-    boolean hasHeaders;
+    /**
+     * Whether it has ever had a header or a rewrite's copy, or the entries of a buffer that had. A {@link #reset} does
+     * not change this.
+     */
+    boolean needsRestart;
 
     /** Whether it has a note or a quote. */
     boolean hasNotes;
@@ -182,7 +185,7 @@ public final class FrameBuffer implements AutoCloseable {
      *     another record of the key
      */
     public void addHeader(Key key, Record header, boolean isWhole, byte[] base, int baseSize) {
-        hasHeaders = true;
+        needsRestart = true;
         if (!isWhole) {
             addHeader(key, headerEntry.set(header, base, baseSize, encoder));
             return;
@@ -273,7 +276,7 @@ public final class FrameBuffer implements AutoCloseable {
             buffer.put(other.unstage().duplicate().flip().position(ENTRIES_OFFSET));
         }
         entryCount += other.entryCount;
-        hasHeaders |= other.hasHeaders;
+        needsRestart |= other.needsRestart;
     }
 
     /** Adds a change of a value that an earlier entry has brought. */
@@ -329,7 +332,7 @@ public final class FrameBuffer implements AutoCloseable {
      * @param isHeader whether it is the header of a collection, which can then be a base as after {@link #addHeader}
      */
     public void addQuote(long noteId, int offset, boolean isHeader) {
-        hasHeaders |= isHeader;
+        needsRestart |= isHeader;
         hasNotes = true;
         boolean ignored = makeRoom(LogFormat.QUOTE_SIZE);
         stage[staged] = LogFormat.ENTRY_QUOTE;

@@ -21,7 +21,7 @@ public final class LogLane {
         int count;
         int size;
         int entryCount;
-        boolean hasHeaders;
+        boolean needsRestart;
 
         /** How many batches the frame has got. */
         int merged;
@@ -30,7 +30,7 @@ public final class LogLane {
             count = 0;
             size = 0;
             entryCount = 0;
-            hasHeaders = false;
+            needsRestart = false;
             merged = 0;
         }
     }
@@ -69,7 +69,7 @@ public final class LogLane {
             to.orders[to.count] = order;
             to.ends[to.count++] = to.size;
             to.entryCount += batch.entryCount();
-            to.hasHeaders |= batch.hasHeaders;
+            to.needsRestart |= batch.needsRestart;
             if (!hasAny) {
                 hasAny = true;
             }

@@ -44,7 +44,7 @@ final class LogLanes {
             frame.addEncoded(from.bytes, start, from.ends[from.merged - 1] - start);
             if (from.merged == from.count) {
                 frame.countEntries(from.entryCount);
-                frame.hasHeaders |= from.hasHeaders;
+                frame.needsRestart |= from.needsRestart;
                 from.clear();
                 taken.remove(first);
             }

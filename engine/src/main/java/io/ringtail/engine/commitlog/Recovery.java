@@ -43,6 +43,7 @@ final class Recovery {
     private boolean isRepaired;
     private boolean endIsKnown;
     private long maxSynced;
+    private long recordsFromFrame;
     private long baselessCount;
     private long readBytes;
     private long totalBytes;
@@ -105,12 +106,24 @@ final class Recovery {
             }
         }
         target.beginAtRestart(RestartAhead.find(log.files(), files, replayFrom));
+        findRecordsStart(files);
         for (var file : files.entrySet()) {
             if (file.getKey() < firstId) {
                 deletable.add(file.getValue()); // released; the deletion was not durable
             } else {
                 readSegment(file.getKey(), file.getValue());
             }
+        }
+        target.recordsBegin();
+    }
+
+    /** A repair may have cut the copies that a rewrite has made, and then their originals are needed. */
+    private void findRecordsStart(NavigableMap<Long, Path> files) throws IOException {
+        long from = target.recordsFrom();
+        if (from > replayFrom && !isRepaired) {
+            long restart = RestartAhead.find(log.files(), files, from);
+            target.beginRecordsAtRestart(restart);
+            recordsFromFrame = restart == LogFormat.NO_POSITION ? from : Long.MAX_VALUE;
         }
     }
 
@@ -160,6 +173,9 @@ final class Recovery {
                 cutFrames++;
                 found.cutBytes += reader.frameSize();
                 continue;
+            }
+            if (reader.position() >= recordsFromFrame) {
+                target.recordsBegin();
             }
             if (reader.position() >= replayFrom) {
                 target.frame(reader.position());

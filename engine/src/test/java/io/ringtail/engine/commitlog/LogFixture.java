@@ -25,6 +25,9 @@ final class LogFixture {
     CommitLogListener listener = CommitLogListener.NONE;
     final List<Integer> replayed = new ArrayList<>();
     long nowNanos = 1;
+    long recordsFrom;
+    /** How many entries came before the replay said that records are needed. */
+    int coveredCount = -1;
     private final ReentrantLock writeLock = new ReentrantLock();
     private final Key key = new Key();
     private final Record record = new Record();
@@ -47,6 +50,7 @@ final class LogFixture {
 
     CommitLog open(LogPosition replayFrom) throws IOException {
         replayed.clear();
+        coveredCount = -1;
         fileSystem.createDirectories(directory);
         return CommitLog.open(fileSystem, directory, options, replayFrom, new Target(), writeLock, listener);
     }
@@ -83,6 +87,16 @@ final class LogFixture {
     }
 
     private final class Target implements CommitLogReplay {
+        @Override
+        public long recordsFrom() {
+            return recordsFrom;
+        }
+
+        @Override
+        public void recordsBegin() {
+            coveredCount = coveredCount < 0 ? replayed.size() : coveredCount;
+        }
+
         @Override
         public void record(Key key, Record record) {
             int number = (int) record.hlc();
