@@ -219,6 +219,21 @@ final class ChainRulesTest {
     }
 
     @Test
+    void aWriteWithoutALeaderFreesThePagesThatACheckpointHasLeft() {
+        boolean isRight = play(Set.of(), (stage, list) -> {
+            List<Key> pages = beginFreeing(stage, list);
+            stage.crash(A, 3000);
+            stage.pass(2000);
+            assertThat(pages).anyMatch(page -> stored(stage, page).isLive(0));
+            assertThat(stage.ask(B, WEAK + "RPUSH " + list + " weak")).containsOnlyDigits();
+            stage.pass(8000);
+            assertThat(pages).noneMatch(page -> stored(stage, page).isLive(0));
+            return hasInStore(stage, list, "weak");
+        });
+        assertThat(isRight).isTrue();
+    }
+
+    @Test
     void aNewLeaderMakesPagesOfWhatItHasReplayedWithoutReadingTheLeaves() {
         boolean isRight = play(Set.of(), (stage, list) -> {
             List<Integer> changed = List.of(10, 20, 30);

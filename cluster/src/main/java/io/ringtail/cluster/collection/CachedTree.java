@@ -249,8 +249,10 @@ final class CachedTree extends DeferredChange {
             overlay.whenEnded(this::forgetChain);
         }
         tree.mergeChained(chains.roots(key, values, pages, changes));
-        if (changes && overlay.commit().isAtomic()) {
+        if (changes) {
+            // Only a leader knows that an unfinished checkpoint will never end. Free lists are of one that has ended.
             abandoned = all.stream()
+                    .filter(chain -> chain.freeing() != null || overlay.commit().isAtomic())
                     .flatMap(chain -> abandonedPages(chain).stream())
                     .toList();
         }

@@ -141,7 +141,7 @@ public final class ChainHandle {
                     of.tree.changedBytes() >= residents().all.chainLimits().changedBytesMax();
             if (of.checkpoint != null && of.tree.changedBytes() >= residents().all.budgetBytes) {
                 // Clients change leaves faster than the checkpoint writes them.
-                scattered.add(key.token(), of.tree);
+                scattered.add(key.token());
             } else if (of.checkpoint == null && (isLarge || isPressed())) {
                 boolean ignored = scattered.maybeAdd(key.token(), of.tree, chain.bytes());
             }

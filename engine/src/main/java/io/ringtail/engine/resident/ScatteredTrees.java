@@ -22,6 +22,7 @@ final class ScatteredTrees {
     /** After so long a tree gets another try, if it might fit. Other trees may have taken the room. */
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    /** @param count the most entries that a stored root has had since. A resident may have had far more in its chain */
     private record Noted(long count, long nanos) {}
 
     private final SequencedMap<Long, Noted> byToken = new LinkedHashMap<>();
@@ -40,13 +41,13 @@ final class ScatteredTrees {
                 ? tree.changedLeafCount() > 2 && tree.changedBytes() > 2 * deltaBytes
                 : tree.changedLeafCount() >= LEAVES_MIN && tree.changedBytes() > AMPLIFICATION * deltaBytes;
         if (isScattered) {
-            add(token, tree);
+            add(token);
         }
         return isScattered;
     }
 
-    void add(long token, ResidentTree tree) {
-        byToken.putLast(token, new Noted(tree.count(), host.nanos()));
+    void add(long token) {
+        byToken.putLast(token, new Noted(0, host.nanos()));
         if (byToken.size() > COUNT_MAX) {
             byToken.pollFirstEntry();
         }
@@ -63,6 +64,9 @@ final class ScatteredTrees {
                 || (count * ENTRY_BYTES < budgetBytes && host.nanos() - noted.nanos > RETRY_NANOS)) {
             byToken.remove(token);
             return false;
+        }
+        if (count > noted.count) {
+            byToken.put(token, new Noted(count, noted.nanos));
         }
         return true;
     }
