@@ -21,6 +21,12 @@ final class AdmissionTicket {
     /** The least charge of an admitted connection that has not read its requests yet. */
     private static final int ADVANCE_BYTES = 2 * SharedReceiveBuffer.SIZE;
 
+    /**
+     * After so long, a client that the node waits for is slow: it trickles a request, or lags behind its messages. It
+     * then takes no room in its window. The budget still counts its memory.
+     */
+    private static final int SLOW_PERIODS = 5;
+
     private enum Place {
         /** It has read all that its client had sent. */
         IN_LINE,
@@ -38,6 +44,8 @@ final class AdmissionTicket {
     private AdmissionWindow window;
     private long chargedBytes;
     private long chargedPeriod;
+    /** The period from which it is slow; 0 while it has no work. */
+    private long slowPeriod;
 
     /** Exclusive. */
     private long leaseEndPeriod;
@@ -112,6 +120,7 @@ final class AdmissionTicket {
         boolean hasMoreToRead = place == Place.IN_LINE_WITH_MORE;
         place = hasMoreToRead ? Place.ADMITTED : Place.PASSED;
         leaseEndPeriod = hasMoreToRead ? window.period() + LEASE_PERIODS : 0;
+        slowPeriod = 0;
         resume.run();
     }
 
@@ -123,7 +132,11 @@ final class AdmissionTicket {
             place = Place.PASSED;
             leaseEndPeriod = 0;
         }
-        chargedBytes = place == Place.ADMITTED ? Math.max(bytes, ADVANCE_BYTES) : bytes;
+        if (bytes == 0 || slowPeriod == 0) {
+            slowPeriod = bytes == 0 ? 0 : window.period() + SLOW_PERIODS;
+        }
+        boolean isSlow = !waitsForNode && window != control.ofBegun && window.period() >= slowPeriod;
+        chargedBytes = Math.max(isSlow ? 0 : bytes, place == Place.ADMITTED ? ADVANCE_BYTES : 0);
         chargedPeriod = waitsForNode ? AdmissionWindow.PINNED : window.period();
         window.charge(chargedPeriod, chargedBytes);
         control.maybeAdmit();

@@ -387,7 +387,11 @@ final class LoopTurns implements Turns, CurrentTurn {
             List<TurnMember> resumed = List.copyOf(stalled);
             stalled.clear();
             for (TurnMember member : resumed) {
-                member.unstall();
+                try {
+                    member.unstall();
+                } catch (RuntimeException | OutOfMemoryError e) {
+                    member.failed(e);
+                }
             }
         }
     }

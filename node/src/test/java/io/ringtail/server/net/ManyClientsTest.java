@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringtail.cluster.memory.MemoryBudget;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -95,6 +96,19 @@ class ManyClientsTest {
             }
         }
         assertThat(budget.occupiedBytes()).isLessThan(budget.limitBytes() / 2);
+    }
+
+    @Test
+    void aClientThatTricklesALargeRequestHoldsUpNobody() throws IOException {
+        List<RawClient> all = connect(CLIENTS);
+        RawClient slow = all.getFirst();
+        slow.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$900000\r\n" + "v".repeat(100_000));
+        assertThat(all.get(1).ask("PING")).isEqualTo("+PONG");
+        all.getLast().send("ECHO " + "e".repeat(300) + "\r\n");
+        await().pollInterval(Duration.ofMillis(5)).until(() -> {
+            slow.send("v");
+            return all.getLast().socket().getInputStream().available() > 0;
+        });
     }
 
     @ParameterizedTest

@@ -120,7 +120,7 @@ final class SharedMergeScheduler extends MergeScheduler {
             }
             // The end of one merge may have made the next one due.
             merge(job.source(), MergeTrigger.MERGE_FINISHED);
-        } catch (IOException | RuntimeException | AssertionError | InternalError e) {
+        } catch (IOException | RuntimeException | AssertionError | InternalError | OutOfMemoryError e) {
             failure = e;
         }
     }
