@@ -6,6 +6,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.session.Transaction;
 import io.ringtail.server.session.WatchedKey;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -71,6 +72,27 @@ public final class QueuedTransaction {
 
     public static boolean isLongRead(Command command) {
         return command.has(CommandFlag.WORKER) && command.has(CommandFlag.READONLY);
+    }
+
+    /**
+     * The indexes of the commands that are {@linkplain #isDeferred deferred}. The last questions about cached scripts
+     * are deferred too if they follow {@code SCRIPT FLUSH}, so that the flush may come behind the commit.
+     */
+    public BitSet deferred() {
+        BitSet deferred = new BitSet();
+        BitSet lastQuestions = new BitSet();
+        boolean isFlushed = false;
+        for (int i = 0; i < commands.length; i++) {
+            deferred.set(i, isDeferred(commands[i]));
+            switch (commands[i].fullName()) {
+                case "script|flush" -> isFlushed = true;
+                case "script|exists", "script|show" -> lastQuestions.set(i, isFlushed);
+                case "script|load", "eval", "eval_ro" -> lastQuestions.clear();
+                default -> {}
+            }
+        }
+        deferred.or(lastQuestions);
+        return deferred;
     }
 
     /** Whether a command is no part of the commit. It runs behind the commit, unless its concern puts it first. */

@@ -216,7 +216,8 @@ class SearchTest {
         createIndex();
         run("FT.ALIASADD a i", "ACL SETUSER rival on nopass +@all %R~* ~own:*", "AUTH rival x");
         run("FT.CREATE own PREFIX 1 own: SCHEMA n NUMERIC", "FT.ALIASADD b own", "FT.ALIASDEL b");
-        assertThat(ask("FT.CREATE a PREFIX 1 own: SCHEMA n NUMERIC")).isEqualTo("-Index already exists");
+        assertThat(ask("FT.CREATE a PREFIX 1 own: SCHEMA n NUMERIC")).startsWith("-NOPERM");
+        run("FT.ALIASADD c own", "FT.CREATE c PREFIX 1 own: SCHEMA n NUMERIC", "FT.ALIASDEL c");
         for (String line : List.of("FT.ALIASUPDATE a own", "FT.ALIASADD i own", "FT.ALIASUPDATE i own")) {
             assertThat(ask(line)).as(line).startsWith("-NOPERM");
         }

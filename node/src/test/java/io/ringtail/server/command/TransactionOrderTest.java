@@ -38,12 +38,19 @@ class TransactionOrderTest {
             LOAD + "; FUNCTION RESTORE none; FUNCTION FLUSH; FCALL f 0",
             "SCRIPT FLUSH; SCRIPT EXISTS " + SHA + "; SCRIPT LOAD 'return 1'; SCRIPT EXISTS " + SHA,
             "EVAL return(1) 0; SCRIPT FLUSH; FT.CREATE j SCHEMA t TAG; FT._LIST; EVAL return(2) 0",
+            "SCRIPT LOAD 'return 1'; SCRIPT FLUSH; SCRIPT EXISTS " + SHA,
+            "FT.CREATE j PREFIX 1 j: SCHEMA t TAG; HSET j:1 t a; " + SEARCH + "; HSET j:2 t a",
+            "HSET d:new t b; " + SEARCH + "; EXPIRE d:new 600; INCR d:n; ZADD d:z 1 a; LPUSH d:old a",
             "CLUSTER COUNTKEYSINSLOT 3432; CLUSTER GETKEYSINSLOT 3432 1; INCR n",
             "RT.FEED LIST; " + FEED + "; XGROUP CREATE s g 0; RT.FEED DROP f");
 
     private static final List<String> REFUSED = List.of(
             "MULTI; HSET d:old t b; FT.DROPINDEX i DD; HSET d:new t b",
             "MULTI; HSET d:new t b; " + SEARCH + "; DEL d:old",
+            "MULTI; HSET d:new t b; " + SEARCH + "; EXPIRE d:old 0",
+            "MULTI; HSET d:new t b; " + SEARCH + "; SET d:old a",
+            "MULTI; HSET d:new t b; " + SEARCH + "; SUNIONSTORE d:old none",
+            "MULTI; FT.ALIASADD a i; HSET d:new t b; FT.SEARCH a *; DEL d:old",
             "WATCH n; MULTI; FT.DROPINDEX i DD; HSET d:new t b");
 
     private static List<String> send(RespSocket client, String lines) throws IOException {
@@ -53,6 +60,19 @@ class TransactionOrderTest {
             replies.add(client.read());
         }
         return replies;
+    }
+
+    private static void tryWatchedScriptsAndFunctions(RespSocket client) throws IOException {
+        String aborted = "WATCH n; INCR n; MULTI; SCRIPT FLUSH; EVAL return(2) 0; EXEC";
+        assertThat(send(client, "SCRIPT LOAD 'return 1'; " + aborted + "; EVALSHA " + SHA + " 0"))
+                .endsWith("nil", client.ask("EVAL return(1) 0"));
+        send(client, LOAD);
+        String again = "WATCH n; MULTI; " + LOAD.replace("LOAD", "LOAD REPLACE") + "; FCALL f 0; EXEC";
+        assertThat(send(client, again).getLast()).endsWith("7]");
+        assertThat(send(client, again.replace('7', '8')).getLast()).startsWith("-EXECABORT");
+        String deleting = "MULTI; FCALL f 0; FUNCTION DELETE l; FCALL f 0; EXEC";
+        assertThat(send(client, deleting).getLast()).startsWith("-EXECABORT");
+        assertThat(send(client, deleting.replace(" l;", " other;")).getLast()).endsWith("7]");
     }
 
     @ParameterizedTest
@@ -84,6 +104,7 @@ class TransactionOrderTest {
             assertThat(send(client, "WATCH n; INCR n; MULTI; " + SEARCH + "; DEL d:old; EXEC")
                             .getLast())
                     .isEqualTo("nil");
+            tryWatchedScriptsAndFunctions(client);
             send(client, "MULTI; FT.DROPINDEX i DD; HSET d:new t b");
             client.ask("SET " + "k".repeat(70_000) + " v");
             assertThat(client.ask("EXEC"))

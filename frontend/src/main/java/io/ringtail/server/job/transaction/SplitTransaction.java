@@ -17,6 +17,7 @@ import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SplitTransaction implements Parts {
     private final QueuedTransaction queued;
+    private final BitSet deferred;
     private final Part onData;
     private final List<StepOrder.Step> early;
     /** By the index of the command. */
@@ -55,11 +57,12 @@ public final class SplitTransaction implements Parts {
     private SplitTransaction(QueuedTransaction queued, int database, List<StepOrder.Step> early) {
         this.queued = queued;
         this.early = early;
+        deferred = queued.deferred();
         List<Request> requests = new ArrayList<>();
         for (int i = 0; i < queued.count(); i++) {
             if (isHello(queued.command(i))) {
                 requests.add(protocolOnly(queued.request(i)));
-            } else if (!runsHere(queued.command(i))) {
+            } else if (!deferred.get(i)) {
                 requests.add(queued.request(i));
             }
         }
@@ -154,7 +157,7 @@ public final class SplitTransaction implements Parts {
         while (replies.size() < queued.count()) {
             Command command = queued.command(replies.size());
             Request request = queued.request(replies.size());
-            if (!runsHere(command)) {
+            if (!isHello(command) && !deferred.get(replies.size())) {
                 replies.add(answers.next());
                 int count = context.call().databaseCount();
                 session.database(NamedDatabases.after(command.name(), request, session.database(), count));

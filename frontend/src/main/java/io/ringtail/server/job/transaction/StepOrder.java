@@ -8,13 +8,16 @@ import io.ringtail.server.command.NamedDatabases;
 import io.ringtail.server.command.Numbers;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.session.Caller;
+import io.ringtail.server.session.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Places the commands that have a {@link Concern}, here called steps, before or after a transaction's one commit. The
@@ -48,6 +51,8 @@ public final class StepOrder {
     /** Of the definitions so far. A later step may name an index or a feed that the transaction makes. */
     private final Set<String> definedPrefixes = new TreeSet<>();
 
+    private final Set<String> definedNames = new HashSet<>();
+
     private StepOrder(QueuedTransaction queued, Caller caller, int databaseCount) {
         this.queued = queued;
         databases = new int[queued.count()];
@@ -77,11 +82,10 @@ public final class StepOrder {
         String obstacle = null;
         for (int i = 0; i < steps.size(); i++) {
             int index = steps.get(i).index();
-            Conflicts conflicts = known.computeIfAbsent(concernOf(index), this::findConflicts);
+            Conflicts conflicts = known.computeIfAbsent(concernOf(index, earlyCount == 0), this::findConflicts);
             if (conflicts.first() < index) {
                 obstacle = name(index) + " cannot run between " + name(conflicts.first()) + " and ";
-            } else if (queued.command(index).has(CommandFlag.DEFINES)
-                    && !queued.watched().isEmpty()) {
+            } else if (hasEffect(queued.command(index)) && !queued.watched().isEmpty()) {
                 obstacle = name(index) + " cannot run between 'watch' and ";
             }
             if (obstacle != null && conflicts.lastBinding() > index) {
@@ -94,21 +98,43 @@ public final class StepOrder {
         return new Placed(steps.subList(0, earlyCount));
     }
 
+    /** Whether a transaction that {@code WATCH} aborts must not have run it. */
+    private static boolean hasEffect(Command step) {
+        return step.has(CommandFlag.DEFINES)
+                || step.fullName().equals("script|flush")
+                || step.fullName().equals("ft.cursor");
+    }
+
+    /** The name of an index, an alias or a feed is one of the first two arguments. */
+    private static List<String> namesIn(Request request) {
+        return IntStream.range(1, Math.min(3, request.count()))
+                .mapToObj(i -> Topic.text(request.bytes(i)))
+                .toList();
+    }
+
     private String name(int index) {
         return "'" + queued.command(index).fullName() + "'";
     }
 
-    private Concern concernOf(int index) {
+    /** @param areFunctionsAsNow whether no earlier step has gone before the commit */
+    private Concern concernOf(int index, boolean areFunctionsAsNow) {
         Command command = queued.command(index);
         Concern own = Objects.requireNonNull(command.concern()).find(queued.request(index), databases[index]);
         if (knownPrefixCount + definedPrefixes.size() + own.prefixes().size() > PREFIXES_MAX) {
             knownPrefixCount = PREFIXES_MAX + 1;
             return new Concern(own.subject(), own.database(), Concern.ALL_KEYS);
         }
-        Set<String> prefixes = new TreeSet<>(definedPrefixes);
-        prefixes.addAll(own.prefixes());
+        if (own.subject() == Concern.Subject.FUNCTIONS && areFunctionsAsNow) {
+            return own;
+        }
+        List<String> names = namesIn(queued.request(index));
+        Set<String> prefixes = new TreeSet<>(own.prefixes());
+        if (names.stream().anyMatch(definedNames::contains)) {
+            prefixes.addAll(definedPrefixes);
+        }
         if (command.has(CommandFlag.DEFINES) && command.has(CommandFlag.USES_DATABASE)) {
             definedPrefixes.addAll(own.prefixes());
+            definedNames.addAll(names);
         }
         return new Concern(own.subject(), own.database(), List.copyOf(prefixes));
     }

@@ -38,7 +38,7 @@ final class CatalogEdit {
         return entries;
     }
 
-    /** The former indexes that the edit has changed or dropped, or whose name it has made an alias. */
+    /** The former indexes that the edit has changed or dropped, or whose name or alias it has given to another. */
     List<IndexEntry> affected() {
         Set<IndexEntry> kept = new HashSet<>(entries);
         return before.stream()
@@ -47,9 +47,10 @@ final class CatalogEdit {
     }
 
     void create(String name, IndexDefinition definition, long createdHlc, long nowMillis) {
-        if (named(name) != null || aliased(name) != null) {
+        if (named(name) != null) {
             throw new SearchException("Index already exists");
         }
+        namesake = aliased(name);
         entries.add(entry(name, List.of(), createdHlc, nowMillis, definition));
     }
 

@@ -5,8 +5,8 @@ import static io.ringtail.server.command.CommandFlag.DEFINES;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 import static io.ringtail.server.command.CommandFlag.USES_DATABASE;
+import static io.ringtail.server.command.Concern.Subject.DOCUMENTS;
 import static io.ringtail.server.command.Concern.Subject.INDEXES;
-import static io.ringtail.server.command.Concern.Subject.READ_KEYS;
 
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.engine.record.Key;
@@ -138,7 +138,7 @@ public final class SearchCommands {
     }
 
     private Command addQuery(String name, int arity, IndexRequest.Kind kind) {
-        return add(name, arity, (of, call) -> ask(of, call, kind), concerns.named(1, READ_KEYS));
+        return add(name, arity, (of, call) -> ask(of, call, kind), concerns.named(1, DOCUMENTS));
     }
 
     private Command add(String name, int arity, Starter starter, Concern.Finder concern) {

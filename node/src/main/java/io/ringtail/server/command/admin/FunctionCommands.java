@@ -7,6 +7,8 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 import static io.ringtail.server.command.admin.ScriptCommands.add;
 
 import io.ringtail.lua.Library;
+import io.ringtail.lua.ScriptException;
+import io.ringtail.protocol.Request;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
@@ -27,10 +29,14 @@ import io.ringtail.server.script.Scripts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -57,7 +63,7 @@ final class FunctionCommands {
         Concern.Finder lists = Concern.always(Concern.Subject.LISTING);
         add(function, "delete", 3, commands::delete, "Deletes a library.", "library-name")
                 .flags(WORKER, DEFINES)
-                .concern(changes);
+                .concern((request, database) -> commands.sparing(database, each -> outlivesDelete(each, request)));
         add(function, "dump", 2, commands::dump, "Serializes all libraries.", "").flags(WORKER).concern(lists);
         add(function, "flush", -2, commands::flush, "Deletes all libraries.", "[ASYNC|SYNC]")
                 .flags(WORKER, DEFINES)
@@ -68,7 +74,7 @@ final class FunctionCommands {
                 .concern(lists);
         add(function, "load", -3, commands::load, "Adds a library.", "[REPLACE] function-code")
                 .flags(WORKER, DEFINES, DENYOOM)
-                .concern(changes);
+                .concern((request, database) -> commands.sparing(database, each -> outlivesLoad(each, request)));
         add(function, "restore", -3, commands::restore, "Adds serialized libraries.", "payload [FLUSH|APPEND|REPLACE]")
                 .flags(WORKER, DEFINES, DENYOOM)
                 .concern(changes);
@@ -76,6 +82,29 @@ final class FunctionCommands {
                 .flags(ALLOW_BUSY)
                 .concern(lists);
         HelpText.addTo(function.container());
+    }
+
+    private Concern sparing(int database, Predicate<Library> isSpared) {
+        Map<Library, Boolean> judged = new HashMap<>();
+        return new Concern(Concern.Subject.FUNCTIONS, database, Concern.ALL_KEYS,
+                name -> libraries.find(name) instanceof Libraries.Callable found
+                        && judged.computeIfAbsent(found.library(), isSpared::test));
+    }
+
+    private static boolean outlivesDelete(Library library, Request delete) {
+        return !delete.is(2, library.name().toUpperCase(Locale.ROOT));
+    }
+
+    private static boolean outlivesLoad(Library library, Request load) {
+        byte[] code = load.bytes(load.count() - 1);
+        try {
+            return !load.is(2, "REPLACE")
+                    || !library.name().equalsIgnoreCase(Library.nameOf(code))
+                    || Arrays.equals(library.code(), code);
+        } catch (ScriptException e) {
+            // The load will fail.
+            return true;
+        }
     }
 
     private void change(Call call, Change change) {
