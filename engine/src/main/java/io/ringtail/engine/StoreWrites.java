@@ -39,6 +39,9 @@ final class StoreWrites {
      */
     private static final long WRITTEN_BACK_BYTES_MIN = 24 << 20;
 
+    /** A start has to put these pages into a memtable again. */
+    private static final long WRITTEN_BACK_BYTES_MAX = 64 << 20;
+
     private final WriteLock writeLock;
     private final Memtables memtables;
     private final StoreLog log;
@@ -209,7 +212,7 @@ final class StoreWrites {
     private void countTreeBytes(Record record) {
         MemtableHandle active = memtables.view().active;
         long writtenBytes = active.writtenBackBytes.addAndGet(Delta.OVERHEAD_BYTES + record.size());
-        long bytesMax = Math.max(WRITTEN_BACK_BYTES_MIN, residents.bytes() / 2);
+        long bytesMax = Math.clamp(residents.bytes() / 2, WRITTEN_BACK_BYTES_MIN, WRITTEN_BACK_BYTES_MAX);
         if (writtenBytes > Math.max(bytesMax, active.memtable.usedBytes() / 2)
                 && memtables.view().full.isEmpty()) {
             active.isDue = true;
