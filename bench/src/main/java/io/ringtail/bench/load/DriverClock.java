@@ -5,18 +5,21 @@ import java.util.function.LongSupplier;
 /**
  * A clock that stands still while its thread does. The thread reads it after each system call and never sleeps, so a
  * long time between two readings is a pause of its own: a collection, or another process on its core. A pause of the
- * server at the same moment is missed by as much. Confined to that thread.
+ * server at the same moment is missed by as much. So a thread that shares its cores with the server counts all time.
+ * Confined to that thread.
  */
 final class DriverClock {
     /** Longer than sending or reading one batch takes. */
     static final long STEP_NANOS_MAX = 250_000;
 
     private final LongSupplier realNanos;
+    private final long stepNanosMax;
     private long lastRealNanos;
     private long nanos;
     private long pausedNanos;
 
-    DriverClock(LongSupplier realNanos) {
+    DriverClock(LongSupplier realNanos, boolean hasOwnCore) {
+        stepNanosMax = hasOwnCore ? STEP_NANOS_MAX : Long.MAX_VALUE;
         this.realNanos = realNanos;
     }
 
@@ -28,7 +31,7 @@ final class DriverClock {
     long nanos() {
         long stepNanos = realNanos.getAsLong() - lastRealNanos;
         lastRealNanos += stepNanos;
-        long countedNanos = Math.min(stepNanos, STEP_NANOS_MAX);
+        long countedNanos = Math.min(stepNanos, stepNanosMax);
         pausedNanos += stepNanos - countedNanos;
         nanos += countedNanos;
         return nanos;

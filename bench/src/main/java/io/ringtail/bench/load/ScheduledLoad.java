@@ -10,12 +10,13 @@ import java.util.function.IntFunction;
  * connection, as from an application's pool, or waits for one. Its latency counts from the moment it was due, so a
  * pause of the server counts for every request that falls into it (no <i>coordinated omission</i>).
  *
- * <p>The thread never sleeps, and needs a core of its own. Schedule and latencies go by a {@link DriverClock}, so its
- * own pauses do not count against the server. Confined to the thread that calls {@link #run}.
+ * <p>With a core of its own the thread never sleeps, and its {@link DriverClock} leaves its own pauses out. Otherwise it
+ * leaves the cores to the server and sleeps, which adds up to a millisecond to a wait. Confined to the thread that calls
+ * {@link #run}.
  */
 public final class ScheduledLoad {
     /** @param rate requests a second, of all clients together */
-    public record Schedule(int clients, int pipeline, double rate, double seconds) {}
+    public record Schedule(int clients, int pipeline, double rate, double seconds, boolean hasOwnCore) {}
 
     private final Schedule schedule;
     private final DriverClock clock;
@@ -31,7 +32,7 @@ public final class ScheduledLoad {
 
     /** Drives the clients that {@code clients} makes, one for each index of a connection. */
     public static Waits run(int[] ports, Schedule schedule, IntFunction<Client> clients) throws IOException {
-        return new ScheduledLoad(schedule, new DriverClock(System::nanoTime)).run(ports, clients);
+        return new ScheduledLoad(schedule, new DriverClock(System::nanoTime, schedule.hasOwnCore)).run(ports, clients);
     }
 
     Waits run(int[] ports, IntFunction<Client> clients) throws IOException {
@@ -52,7 +53,7 @@ public final class ScheduledLoad {
             while (sent < batches && !free.isEmpty() && sent * periodNanos <= clock.nanos()) {
                 free.remove().send(schedule.pipeline, (long) (sent++ * periodNanos));
             }
-            connections.select(0);
+            connections.select(schedule.hasOwnCore ? 0 : 1);
             long nowNanos = clock.nanos();
             if (connections.areIdle()) {
                 lastReplyNanos = nowNanos;

@@ -120,7 +120,7 @@ public final class LatencyCommand extends Subcommand {
                 return measured;
             }
             double rate = rateOf(contestants, rates);
-            Trial.OnSchedule run = trial.onSchedule(pipeline, rate, seconds);
+            Trial.OnSchedule run = trial.onSchedule(pipeline, rate, seconds, options.hasDriverOwnCore());
             measured.addFirst(new LatencyRow(mix.name(), contestant.name(), highestRate, rate, run));
             progress(measured.getFirst().line().strip());
             if (!contestant.isPeer()) {

@@ -148,17 +148,18 @@ final class Trial {
     }
 
     /** Gives a system that is prepared so many operations a second. */
-    OnSchedule onSchedule(int pipeline, double rate, double seconds) throws IOException {
+    OnSchedule onSchedule(int pipeline, double rate, double seconds, boolean hasOwnCore) throws IOException {
         awaitLeaders();
         // The system catches up on what it has missed while it was stopped, and the driver's code is compiled.
-        Waits ignored = driveOnSchedule(pipeline, rate, Math.min(SETTLE_SECONDS, plan.warmupSeconds));
+        double settleSeconds = Math.min(SETTLE_SECONDS, plan.warmupSeconds);
+        Waits ignored = driveOnSchedule(new Schedule(plan.clients, pipeline, rate, settleSeconds, hasOwnCore));
         List<Info> before = new ArrayList<>();
         for (ServerUnderTest server : isRingtail ? system.servers() : List.<ServerUnderTest>of()) {
             server.request("CONFIG", "RESETSTAT");
             before.add(Info.of(server));
         }
         double cpuBefore = system.sum(ServerUnderTest::cpuSeconds);
-        Waits waits = driveOnSchedule(pipeline, rate, seconds);
+        Waits waits = driveOnSchedule(new Schedule(plan.clients, pipeline, rate, seconds, hasOwnCore));
         double cpuMicros = (system.sum(ServerUnderTest::cpuSeconds) - cpuBefore) * 1e6 / waits.count();
         errors.requireNone(system.name());
         double flushes = isRingtail ? 0 : Double.NaN;
@@ -379,9 +380,8 @@ final class Trial {
         return result;
     }
 
-    private Waits driveOnSchedule(int pipeline, double rate, double seconds) throws IOException {
-        Schedule schedule = new Schedule(plan.clients, pipeline, rate, seconds);
-        return ScheduledLoad.run(system.ports(), schedule, _ -> client(pipeline));
+    private Waits driveOnSchedule(Schedule schedule) throws IOException {
+        return ScheduledLoad.run(system.ports(), schedule, _ -> client(schedule.pipeline()));
     }
 
     private MixClient client(int pipeline) {

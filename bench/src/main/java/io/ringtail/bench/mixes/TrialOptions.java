@@ -70,6 +70,11 @@ final class TrialOptions {
         return lineup.nodes() > 1 && serverCore >= 0;
     }
 
+    /** After {@link #takePlaces}. */
+    boolean hasDriverOwnCore() {
+        return driverCore >= 0 && serverCore >= 0 && driverCore != serverCore;
+    }
+
     /** Returns the contestants, and moves this process to the driver's core. */
     List<Contestant> takePlaces(Consumer<String> progress) throws IOException {
         String obstacle = CpuAffinity.obstacle();

@@ -38,7 +38,7 @@ class ScheduledLoadTest {
     @Test
     void aPauseOfTheServerCountsForEveryRequestThatIsDueInIt() throws IOException {
         ScheduledLoad scheduled = new ScheduledLoad(
-                new ScheduledLoad.Schedule(1, 1, 1000, 0.1), new DriverClock(() -> nanos.addAndGet(1000)));
+                new ScheduledLoad.Schedule(1, 1, 1000, 0.1, true), new DriverClock(() -> nanos.addAndGet(1000), true));
         try (StubServer server = new StubServer(0, number -> {
             if (number == 1) {
                 await().until(() -> nanos.get() > 100_000_000);
@@ -54,7 +54,7 @@ class ScheduledLoadTest {
 
     @Test
     void aPauseOfTheDriverIsLeftOut() {
-        DriverClock clock = new DriverClock(nanos::get);
+        DriverClock clock = new DriverClock(nanos::get, true);
         clock.start();
         nanos.addAndGet(1000);
         assertThat(clock.nanos()).isEqualTo(1000);
