@@ -10,6 +10,7 @@ import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.engine.resident.DeltaReplay;
+import io.ringtail.engine.resident.DeltaReplay.LargeTrees;
 import io.ringtail.engine.resident.Residents;
 import java.io.Closeable;
 import java.io.IOException;
@@ -41,6 +42,18 @@ public final class Store implements Closeable {
      * @throws IOException when the directory is not usable or another process has it open
      */
     public static Store open(StoreOptions options, StoreListener listener) throws IOException {
+        return open(options, listener, LargeTrees.WRITTEN_BACK);
+    }
+
+    /**
+     * The same for a caller that reads trees through the {@link #residents}. It returns before the large trees of the
+     * replay are written back.
+     */
+    public static Store openToServe(StoreOptions options, StoreListener listener) throws IOException {
+        return open(options, listener, LargeTrees.LEFT_DIRTY);
+    }
+
+    private static Store open(StoreOptions options, StoreListener listener, LargeTrees large) throws IOException {
         StoreDirectory directory = StoreDirectory.open(
                 options.fileSystem(),
                 options.directory(),
@@ -48,7 +61,7 @@ public final class Store implements Closeable {
                 options.syncPolicy() == SyncPolicy.ALWAYS);
         Reclaimer reclaimer = new Reclaimer(options.threads());
         try {
-            return new Store(new StoreParts(options, listener, directory, reclaimer));
+            return new Store(new StoreParts(options, listener, directory, reclaimer, large));
         } catch (IOException | RuntimeException e) {
             reclaimer.stop();
             directory.close();

@@ -11,6 +11,7 @@ import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.manifest.ManifestState;
 import io.ringtail.engine.record.ClearFloors;
 import io.ringtail.engine.resident.DeltaReplay;
+import io.ringtail.engine.resident.DeltaReplay.LargeTrees;
 import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.sstable.BlockCache;
 import io.ringtail.engine.sstable.Sstable;
@@ -60,7 +61,8 @@ final class StoreParts {
     private final ReadAhead readAhead;
     private final long recoveryNanos;
 
-    StoreParts(StoreOptions asked, StoreListener listener, StoreDirectory directory, Reclaimer reclaimer)
+    StoreParts(
+            StoreOptions asked, StoreListener listener, StoreDirectory directory, Reclaimer reclaimer, LargeTrees large)
             throws IOException {
         long startNanos = asked.sources().nanos().getAsLong();
         DiskReserve reserve = DiskReserve.of(asked);
@@ -116,7 +118,7 @@ final class StoreParts {
         recovery = new StoreRecovery(context, writes, residents, admission, flusher);
 
         openTables(tableContext, asked.memtableBytes());
-        recover();
+        recover(large);
         recoveryNanos = options.sources().nanos().getAsLong() - startNanos;
         recovery.tellFullDisk();
         admission.lookAtDisk();
@@ -163,7 +165,7 @@ final class StoreParts {
         tables.forEach(Sstable::release);
     }
 
-    private void recover() throws IOException {
+    private void recover(LargeTrees large) throws IOException {
         Map<Long, byte[]> noted = new HashMap<>();
         DeltaReplay deltas = new DeltaReplay();
         try {
@@ -176,7 +178,7 @@ final class StoreParts {
         rest.replayed(log.commitLog().bytes());
         changeList.replayEnded(log.commitLog()::appendedPosition);
         try {
-            recovery.apply(deltas);
+            recovery.apply(deltas, large);
             spills.recover();
         } catch (IOException | RuntimeException e) {
             log.commitLog().abandon();

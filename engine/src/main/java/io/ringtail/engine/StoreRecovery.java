@@ -13,6 +13,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.resident.DeltaReplay;
+import io.ringtail.engine.resident.DeltaReplay.LargeTrees;
 import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
@@ -112,7 +113,7 @@ final class StoreRecovery {
 
             @Override
             public void end() throws IOException {
-                apply(deltas);
+                apply(deltas, LargeTrees.WRITTEN_BACK);
             }
 
             @Override
@@ -139,10 +140,10 @@ final class StoreRecovery {
         };
     }
 
-    void apply(DeltaReplay deltas) throws IOException {
+    void apply(DeltaReplay deltas, LargeTrees large) throws IOException {
         try (deltas) {
             deltas.tell((done, total) -> progress.reached(ReplayPhase.DELTAS, done, total));
-            for (Key key : deltas.apply(residents, this::markBeforeWriteBack)) {
+            for (Key key : deltas.apply(residents, large, this::markBeforeWriteBack)) {
                 String what = "the last changes of the key " + CommitLogDump.printable(key) + " in database "
                         + key.database() + " are left out, because an earlier change or a page of it is lost";
                 context.listener().backgroundFailure("replay of the commit log", new IOException(what));

@@ -113,6 +113,8 @@ final class InPlaceTree implements ResidentUse {
         }
         if (!handle.takesChangesBy(node.store.actor())) {
             if (residents.hasMuchToWriteBack(of)) {
+                // A worker writes the tree back in steps, while other commands go on.
+                section.checkMayWait();
                 section.cover(Stripes.ALL);
             }
             residents.writeBack(of, false);

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,16 @@ import java.util.Map;
  */
 public final class DeltaReplay implements AutoCloseable {
     private static final int CHUNK_BYTES_MAX = 64 << 10;
+
+    /** A tree is large if its changed leaves take this part of the budget. */
+    private static final int LARGE_SHARE = 16;
+
+    /** When the large trees of a replay are written back. */
+    public enum LargeTrees {
+        WRITTEN_BACK,
+        /** They stay resident, so the store must be read through its residents. The log keeps their deltas. */
+        LEFT_DIRTY
+    }
 
     /** A replay waits for whatever it needs. */
     private static final class Unhurried implements Patience, ResidentCursor.Meter {
@@ -141,11 +152,13 @@ public final class DeltaReplay implements AutoCloseable {
      * @param beforeWriteBack runs before each tree is written, without a lock
      * @return the keys whose last changes are left out, because the log has lost a delta before them
      */
-    public List<Key> apply(Residents all, Runnable beforeWriteBack) {
+    public List<Key> apply(Residents all, LargeTrees large, Runnable beforeWriteBack) {
+        // A write-back may begin a new memtable, and the deltas lie before that.
+        KeptTree.Since begun = all.at(0).dirty.now();
         totalBytes = blocks.usedBytes();
         List<Key> damaged = new ArrayList<>();
         Record header = new Record();
-        for (Map.Entry<ByteBuffer, Pending> entry : pending.entrySet()) {
+        for (Map.Entry<ByteBuffer, Pending> entry : largestLast()) {
             Key key = new Key()
                     .setEncoded(entry.getKey().array(), 0, entry.getKey().limit());
             ResidentStripe residents = all.of(key);
@@ -170,11 +183,37 @@ public final class DeltaReplay implements AutoCloseable {
                 if (kept.isDirty()) {
                     beforeWriteBack.run();
                 }
-                evict(residents, kept);
+                if (large == LargeTrees.WRITTEN_BACK || !damaged.isEmpty() || !tryLeaveDirty(residents, kept, begun)) {
+                    evict(residents, kept);
+                }
             }
         }
         pending.clear();
         return damaged;
+    }
+
+    private List<Map.Entry<ByteBuffer, Pending>> largestLast() {
+        return pending.entrySet().stream()
+                .sorted(Comparator.comparingInt(entry -> entry.getValue().chunks.size()))
+                .toList();
+    }
+
+    /** The clients of all other keys need not wait for the write-back of a large tree. */
+    private static boolean tryLeaveDirty(ResidentStripe residents, KeptTree kept, KeptTree.Since begun) {
+        residents.lock();
+        try {
+            residents.grown();
+            boolean stays = kept.since != null
+                    && kept.fate == KeptTree.Fate.STAYS
+                    && kept.tree.changedBytes() >= residents.all.budgetBytes / LARGE_SHARE
+                    && !residents.needsEviction();
+            if (stays) {
+                kept.since = begun;
+            }
+            return stays;
+        } finally {
+            residents.unlock();
+        }
     }
 
     /** Any other failure of the disk may pass. It stops the start, so that the deltas stay in the log. */
@@ -220,10 +259,10 @@ public final class DeltaReplay implements AutoCloseable {
                 }
             }
         }
-        if (kept.isDirty()) {
-            WriteBack.adoptOrphans(
-                    kept.tree,
-                    of.pages.stream().filter(id -> id.hlc() > kept.storedHlc).toList());
+        List<PageId> orphans =
+                of.pages.stream().filter(id -> id.hlc() > kept.storedHlc).toList();
+        if (kept.isDirty() && WriteBack.adoptOrphans(kept.tree, orphans)) {
+            kept.fate = KeptTree.Fate.EVICTED;
         }
         return isWhole;
     }

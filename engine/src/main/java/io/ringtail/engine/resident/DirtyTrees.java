@@ -84,6 +84,10 @@ final class DirtyTrees {
         return !writing.isEmpty();
     }
 
+    Since now() {
+        return debt.now();
+    }
+
     /** A delta of the tree is about to be logged. */
     void changed(KeptTree kept, int deltaBytes) {
         if (kept.since == null) {

@@ -67,16 +67,21 @@ public final class WriteBack {
     /**
      * Takes care of what a write-back has left behind that a crash has cut short. The next one frees it, or writes it
      * again if it is a value of the tree. Its pages get other numbers, because they may have other content.
+     *
+     * @return whether there is such a value. If it were removed before that write-back, nobody would free its record
      */
-    public static void adoptOrphans(ResidentTree tree, Collection<PageId> orphans) {
+    public static boolean adoptOrphans(ResidentTree tree, Collection<PageId> orphans) {
         Set<PageId> unused = new HashSet<>(orphans);
+        int orphanCount = unused.size();
         removeValues(tree, tree.root, unused);
+        boolean hasValues = unused.size() < orphanCount;
         for (PageId id : orphans) {
             if (unused.remove(id)) {
                 tree.addFreed(id);
                 tree.nextPageNumber = Math.max(tree.nextPageNumber, PageId.serial(id.number()) + 1);
             }
         }
+        return hasValues;
     }
 
     /** The ids that the pages of a write-back may have, of which only the version and the count of pages are known. */

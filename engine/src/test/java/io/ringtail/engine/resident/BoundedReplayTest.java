@@ -18,8 +18,10 @@ import io.ringtail.engine.tree.EntryBytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,8 @@ class BoundedReplayTest implements Patience, StoreListener {
     private long flushedEntries;
     private long nanos;
     private long nanosPerReading;
+    private boolean serves;
+    private Key tree = TREE;
     private Store store;
     private StoreSession data;
     private ResidentSession residents;
@@ -66,7 +70,7 @@ class BoundedReplayTest implements Patience, StoreListener {
                 .withoutThreads()
                 .withSources(new StoreSources(system.wallMillis(), () -> nanos += nanosPerReading, system.randoms()))
                 .withSizes(64 << 10, 32 << 20, 1 << 20, segmentBytes);
-        store = Store.open(options, this);
+        store = serves ? Store.openToServe(options, this) : Store.open(options, this);
         data = store.session();
         residents = new ResidentSession(
                 store.residents(), (key, into, mayWait) -> TreeRecords.read(data, key, into, mayWait), this);
@@ -109,11 +113,11 @@ class BoundedReplayTest implements Patience, StoreListener {
 
     private void put(long number, int valueBytes) {
         TreeHandle handle = new TreeHandle(residents);
-        if (!handle.find(TREE, CollectionType.LIST, null)) {
-            TreeRecords records = new TreeRecords(data, TREE, ++hlc, store.actor());
+        if (!handle.find(tree, CollectionType.LIST, null)) {
+            TreeRecords records = new TreeRecords(data, tree, ++hlc, store.actor());
             records.tree.add(new EntryBytes().addByte(0), new byte[1], 0, 1);
             records.save();
-            assertThat(handle.admit(TREE, records.header)).isTrue();
+            assertThat(handle.admit(tree, records.header)).isTrue();
         }
         handle.change(++hlc).put(new EntryBytes().addLong(number), new EntryBytes().add(new byte[valueBytes]));
         residents.commit();
@@ -168,6 +172,26 @@ class BoundedReplayTest implements Patience, StoreListener {
         for (int number = 0; number < count; number++) {
             assertThat(data.get(numbered(number), new Record(), true)).isEqualTo(Lookup.FOUND);
         }
+    }
+
+    @Test
+    void aLargeTreeThatAStartLeavesDirtyOutlivesFlushesAndTheNextCrash() throws IOException {
+        open(4 << 20);
+        // The write-back of the smaller tree fills several memtables.
+        for (Key each : List.of(numbered(1), TREE)) {
+            tree = each;
+            int count = each == TREE ? 6000 : 300;
+            store.writeLock().runLocked(() -> IntStream.range(0, count).forEach(number -> put(number, 900)));
+        }
+        serves = true;
+        killAndStart();
+        assertThat(store.residents().count()).isEqualTo(1);
+        assertThat(storedCount()).isEqualTo(1);
+
+        serves = false;
+        killAndStart();
+
+        assertThat(storedCount()).isEqualTo(6001);
     }
 
     @Test

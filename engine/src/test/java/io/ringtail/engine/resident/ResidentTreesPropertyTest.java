@@ -104,7 +104,7 @@ class ResidentTreesPropertyTest {
                 .withFileSystem(files)
                 .withoutThreads()
                 .withSizes(256 << 10, budgetBytes / 2, 1 << 20, 32 << 10);
-        store = Store.open(options, new StoreListener() {
+        store = Store.openToServe(options, new StoreListener() {
             @Override
             public void backgroundFailure(String what, IOException cause) {
                 failures.add(what + ": " + cause);
@@ -174,6 +174,7 @@ class ResidentTreesPropertyTest {
         files.powerCut(random);
         List<List<Model>> possible = List.copyOf(history);
         open();
+        store.residents().writeBackAll();
         String found = stored();
         models = possible.stream()
                 .filter(state -> state.toString().equals(found))

@@ -226,7 +226,7 @@ public final class ClusterDataSource implements DataSource {
             StoreEvents hintEvents = new StoreEvents();
             HintStore hints = HintStore.open(options, hintOptions, hintEvents);
             try {
-                Store store = Store.open(options, events);
+                Store store = Store.openToServe(options, events);
                 return new ClusterDataSource(configuration, process, options, store, hints, events, hintEvents);
             } catch (IOException | RuntimeException e) {
                 hints.close();

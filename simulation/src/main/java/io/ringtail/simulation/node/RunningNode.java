@@ -166,7 +166,7 @@ final class RunningNode implements SimulatedNode {
         if (setup.flaws().contains(Flaw.START_WITHOUT_LISTING)) {
             UnlistedStart.plant(machine.disk(), DIRECTORY);
         }
-        store = Store.open(options, new StoreListener() {
+        store = Store.openToServe(options, new StoreListener() {
             @Override
             public void durable(long position) {
                 loops.forEach(loop -> loop.loop().execute(() -> loop.durable(position)));
