@@ -93,7 +93,8 @@ class FeedTest {
         expect(client, "ZADD k*:z 1 m", "event set key k*:z type zset expires -1");
         expect(client, "SETRANGE k*:big 65536 x", "event set key k*:big type string expires -1");
         expect(client, "DEL k*:z", "event del key k*:z");
-        expect(client, "PEXPIRE k*:old 50", "event expired key k*:old");
+        // A feed that comes to this write only after the expiry tells "del".
+        expect(client, "PEXPIRE k*:old 3000", "event expired key k*:old");
         expect(client, "HSETEX k*:h PX 50 FIELDS 1 b 2", "event set key k*:h type hash expires -1 field:a 1");
         assertThat(entries(client)).noneMatch(entry -> entry.contains("kx:other"));
     }
