@@ -70,8 +70,9 @@ final class DoubtedReads {
     void review(int unanswered) {
         List<Long> members = List.copyOf(doubters.keySet());
         // A doubter's confirmations have to be counted for the others before it leaves.
-        List<Long> cleared = members.stream()
-                .filter(memberId -> unconfirmed(doubters.get(memberId)).isEmpty())
+        List<Long> cleared = doubters.entrySet().stream()
+                .filter(doubter -> unconfirmed(doubter.getValue()).isEmpty())
+                .map(Map.Entry::getKey)
                 .toList();
         cleared.forEach(memberId -> decide(memberId, true));
         if (cleared.isEmpty() && unanswered == members.size()) {
