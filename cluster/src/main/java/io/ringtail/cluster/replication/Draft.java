@@ -1,6 +1,8 @@
 package io.ringtail.cluster.replication;
 
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.replication.CommitWay.Earliest;
+import io.ringtail.cluster.replication.CommitWay.Payload;
 import io.ringtail.cluster.shard.Council;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
@@ -30,16 +32,13 @@ public final class Draft {
     /** Null when its shards have different replicas. */
     @Nullable Council council;
 
-    /** Whether a replica that accepts it may store it at once. */
-    boolean isQuick;
-
-    /** Whether replicas can store it from their own copies: it has records and patches of this term only. */
-    boolean isCopied;
+    /** Replicas can store their own copies only of records and patches of this term. */
+    Earliest earliest = Earliest.ON_ACCEPTANCE;
 
     /** Whether its level asks for a majority and no more. */
     boolean isPlain;
 
-    boolean hasPatches;
+    Payload payload = Payload.RECORDS;
 
     /** The slots that it changes. A slot may occur twice. */
     final List<StampSource> stamps = new ArrayList<>();
@@ -51,8 +50,6 @@ public final class Draft {
 
     WriteKind kind = WriteKind.ADDS;
 
-    /** Whether it changes the header of a collection. */
-    boolean hasHeaders;
 
     int entryCount;
 
@@ -66,15 +63,13 @@ public final class Draft {
     Draft begin(Shards of, @Nullable ConsistencyLevel writeLevel) {
         shards = of;
         level = writeLevel;
-        isQuick = true;
-        isCopied = true;
+        earliest = Earliest.ON_ACCEPTANCE;
         isPlain = true;
-        hasPatches = false;
+        payload = Payload.RECORDS;
         stamps.clear();
         reads.clear();
         oldestHlc = Long.MAX_VALUE;
         kind = WriteKind.ADDS;
-        hasHeaders = false;
         fenceCount = 0;
         entryOffset = 0;
         entryCount = 1;
@@ -107,26 +102,26 @@ public final class Draft {
     public void fence(long shardId, long term) {
         Council its = shards.council(shardId);
         council = (fenceCount == 0 && entryCount == 1) || Objects.equals(its, council) ? its : null;
-        isQuick &= council != null && council.isTrio();
+        staysQuickIf(council != null && council.isTrio());
         fenceCount++;
         bytes.writeLong(shardId).writeLong(term);
     }
 
     public void write(Key key, Record record) {
         noteLevel(key);
-        hasHeaders |= record.isCollection();
+        payload = record.isCollection() ? payload.with(Payload.HEADERS) : payload;
         change(ChangeCursor.RECORD, record.maxHlc()).writeKey(key).writeRecord(record);
     }
 
     public void patch(Key key, ValuePatch patch) {
         noteLevel(key);
-        hasPatches = true;
+        payload = Payload.PATCHES;
         change(ChangeCursor.PATCH, patch.hlc()).writeKey(key).writePatch(patch);
     }
 
     private void noteLevel(Key key) {
         isPlain &= shards.isPlain(key, level, true);
-        isQuick &= isPlain;
+        staysQuickIf(isPlain);
     }
 
     /** The stamp of a key's slot; null if the key has none, or if the entry has named that slot last. */
@@ -153,25 +148,24 @@ public final class Draft {
         }
     }
 
-    private void storesRecordByRecord() {
-        isQuick = false;
-        isCopied = false;
+    void staysQuickIf(boolean condition) {
+        earliest = condition ? earliest : earliest.notBefore(Earliest.ON_COMMIT);
     }
 
     public void clear(int database, long hlc) {
-        storesRecordByRecord();
+        earliest = Earliest.ON_RESEND;
         change(ChangeCursor.CLEAR, hlc).writeByte(database).writeLong(hlc);
     }
 
     /** In place of all changes. */
     void chunks(ChunkRecords records, long hlc) {
-        storesRecordByRecord();
+        earliest = Earliest.ON_RESEND;
         records.write(change(ChangeCursor.CHUNKS, hlc));
     }
 
     /** Takes the changes of an entry of an earlier term. */
     public void adopt(LogEntry entry) {
-        storesRecordByRecord();
+        earliest = Earliest.ON_RESEND;
         oldestHlc = 0;
         // Its shards have no leader until it is finished.
         kind = WriteKind.URGENT;

@@ -1,7 +1,9 @@
 package io.ringtail.cluster.replication;
 
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.replica.HintSink;
+import io.ringtail.cluster.replication.EntryListener.Fate;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -23,7 +25,7 @@ public final class Proposer {
 
     private final ShardLoop at;
     private final Proposing shared;
-    private final List<Proposal> open = new ArrayList<>();
+    private final List<DraftBatch> open = new ArrayList<>();
     private final ArrayDeque<MessageWriter> spare = new ArrayDeque<>();
     private @Nullable Draft draft;
 
@@ -59,27 +61,41 @@ public final class Proposer {
             entry.kind = WriteKind.URGENT;
         }
         // Only a proposal that is not quick can tell its kind.
-        entry.isQuick &= !keepsKindsApart || entry.kind == WriteKind.ADDS;
+        entry.staysQuickIf(!keepsKindsApart || entry.kind == WriteKind.ADDS);
         for (int i = open.size() - 1; i >= 0 && entry.council != null && listener.chunks() == null; i--) {
-            if (open.get(i).isLike(entry, keepsKindsApart) && open.get(i).draft.size() < PROPOSAL_BYTES) {
+            if (open.get(i).takes(entry, keepsKindsApart) && open.get(i).bytes.size() < PROPOSAL_BYTES) {
                 open.get(i).add(entry, listener);
+                shared.pendingEntries++;
                 return;
             }
         }
-        Proposal made = new Proposal(shared, entry, spare.isEmpty() ? new MessageWriter() : spare.pop());
+        MessageWriter bytes = spare.isEmpty() ? new MessageWriter() : spare.pop();
+        DraftBatch made = new DraftBatch(at.node.proposalIds.incrementAndGet(), entry, bytes);
         made.add(entry, listener);
+        shared.pendingEntries++;
         open.add(made);
     }
 
     public void endTurn() {
         shared.forgetting.endTurn();
         for (int i = 0; i < open.size(); i++) {
-            open.get(i).begin();
+            begin(open.get(i));
             if (spare.size() < 4) {
-                spare.push(open.get(i).draft.beginBare());
+                spare.push(open.get(i).bytes.beginBare());
             }
         }
         open.clear();
     }
 
+
+    private void begin(DraftBatch batch) {
+        byte[] body;
+        try {
+            body = batch.toBody(at.node.clock.nowHlc());
+        } catch (OutOfMemoryError e) {
+            at.later(0, () -> batch.end(shared, Fate.VOID, Failure.NO_MEMORY));
+            return;
+        }
+        ProposalRound.beginFirst(new Proposal(shared, batch, body));
+    }
 }
