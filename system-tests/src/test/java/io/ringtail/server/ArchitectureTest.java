@@ -238,7 +238,7 @@ class ArchitectureTest {
                     "cluster.antientropy",
                     List.of("engine", "engine.record", "engine.sstable", "cluster.flaw", "cluster.message", "cluster.replica",
                             "cluster.ring", "cluster.settle", "cluster.topology", "cluster.transport",
-                                    "engine.changes")),
+                                    "engine.changes", "cluster.changes")),
             Map.entry(
                     "cluster.transfer",
                     List.of("engine", "engine.record", "cluster.clock", "cluster.flaw", "cluster.gossip", "cluster.hint", "cluster.membership", "cluster.message",
@@ -400,10 +400,13 @@ class ArchitectureTest {
                             "search.schema", "server.command", "server.command.json", "server.command.service",
                             "server.job.wiring", "server.search.catalog", "server.search.query", "server.security",
                             "server.session")),
+            Map.entry(
+                    "cluster.changes",
+                    List.of("engine.changes", "cluster.message", "cluster.replica", "cluster.ring", "cluster.transport")),
             Map.entry("cluster.route", List.of("engine.record")),
             Map.entry(
                     "server.changes",
-                    List.of("cluster.clock", "cluster.collection", "cluster.election", "cluster.gossip",
+                    List.of("cluster.changes", "cluster.clock", "cluster.collection", "cluster.election", "cluster.gossip",
                             "cluster.leader", "cluster.membership", "cluster.message", "cluster.node",
                             "cluster.replica", "cluster.ring", "cluster.shard", "cluster.topology", "cluster.transport",
                             "cluster.view", "engine", "engine.changes", "engine.record", "protocol",

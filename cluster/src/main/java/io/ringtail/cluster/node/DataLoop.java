@@ -2,6 +2,7 @@ package io.ringtail.cluster.node;
 
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairServer;
+import io.ringtail.cluster.changes.ChangeServer;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.PeerRequests;
@@ -63,6 +64,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
     private final Leaders leaders;
     private final LentLocks lentLocks;
     private final RepairServer repairs;
+    private final ChangeServer changes;
     private final Reachability reachability;
     private final Peers peers;
     private final Execution execution;
@@ -104,7 +106,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);
         relay = new Relay(node.selfId(), replica, calls, reachability::isReachable, options.writeTimeoutMillis(), beginTurn);
         repairs = node.antiEntropy().server(loop, beginTurn);
-        serve(MessageType.CHANGES, node.antiEntropy().changeServer(loop, data.unapplied())::request);
+        changes = new ChangeServer(node.store().changeList(), node, data.unapplied(), loop);
+        serve(MessageType.CHANGES, (from, id, body) -> node.antiEntropy().serveChanges(changes, from, id, body));
         ShardLoop at = new ShardLoop(node.leadership().local, loop, calls, quorums, data, reachability);
         leaders = new Leaders(node.leadership(), at, hints, this::acceptances, id -> node.liveness().isDown(id));
         peers = new Peers(
@@ -116,6 +119,10 @@ public final class DataLoop implements TransportListener, PeerRequests {
     /** Counts who accepts what this node writes for a client of another member. */
     public Acceptances acceptances(long memberId, long clientName) {
         return otherClients.computeIfAbsent(new OtherClient(memberId, clientName), _ -> new Acceptances());
+    }
+
+    public ChangeServer changes() {
+        return changes;
     }
 
     public Leaders leaders() {

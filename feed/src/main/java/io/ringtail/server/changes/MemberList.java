@@ -1,7 +1,7 @@
 package io.ringtail.server.changes;
 
+import io.ringtail.cluster.changes.ListReader;
 import io.ringtail.engine.changes.ChangePosition;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** What one reader knows of one member's change list. Confined to the reader's loop. */
 final class MemberList {
 
-    /** An end that the list has had. All before it was stored before the keys of its round were read. */
-    private record Goal(ChangePosition end, long askedNanos, long round) {}
+    /** A question, and the round that has taken its answer. */
+    record Asked(long nanos, long round) {}
 
     final long memberId;
-    ChangePosition position;
+    final ListReader<Asked> reader;
 
     /** All that the member had stored at this time has been taken from its list. */
     long readThroughNanos;
@@ -28,39 +28,24 @@ final class MemberList {
     @Nullable
     NamePage page;
 
-    /** A busy list would run away from a reader that waits for its present end. */
-    private @Nullable Goal goal;
 
     MemberList(long memberId, ChangePosition position, long readThroughNanos) {
         this.memberId = memberId;
-        this.position = position;
+        reader = new ListReader<>(position);
         this.readThroughNanos = readThroughNanos;
     }
 
     /** Goes on behind a page. Returns the first round whose reads have come after all changes of the page. */
     long pass(NamePage taken, long round) {
-        Goal pursued = goal;
-        // A member that has restarted lists its latest changes again, in a new segment behind the former goal.
-        if (pursued == null || pursued.end.mark() != taken.end().mark() || pursued.end.isBefore(taken.next())) {
-            pursued = new Goal(taken.end(), askedNanos, round);
+        ListReader.Progress<Asked> progress = reader.pass(taken.header(), new Asked(askedNanos, round));
+        if (taken.header().mayLackWrites()) {
+            // What the member regains later lies behind the reader's goal.
+            reader.skipTo(reader.position());
+        } else if (progress.readThrough() instanceof Asked asked) {
+            readThroughNanos = asked.nanos;
         }
-        boolean isReached = !taken.next().isBefore(pursued.end);
-        boolean hasPassedGoal =
-                goal != null && goal.end.mark() == taken.next().mark() && goal.end.isBefore(taken.next());
-        if (!taken.mayLackWrites() && (isReached || hasPassedGoal)) {
-            readThroughNanos = isReached ? pursued.askedNanos : Objects.requireNonNull(goal).askedNanos;
-        }
-        // What the member regains later lies behind this goal.
-        goal = isReached || taken.mayLackWrites() ? null : pursued;
-        position = taken.next();
         floors = taken.floors();
         page = null;
-        return pursued.round;
-    }
-
-    /** Leaves out the rest of the list, as far as a page has known of it. */
-    void skipTo(ChangePosition end) {
-        position = end;
-        goal = null;
+        return progress.after().round;
     }
 }

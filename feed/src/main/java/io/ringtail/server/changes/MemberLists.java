@@ -99,7 +99,7 @@ final class MemberLists {
 
     ReaderPosition position(SortedMap<Integer, Long> scans) {
         SortedMap<Long, ChangePosition> positions = new TreeMap<>();
-        lists.forEach((id, list) -> positions.put(id, list.position));
+        lists.forEach((id, list) -> positions.put(id, list.reader.position()));
         return new ReaderPosition(
                 epoch, gapsMax, positions, new TreeSet<>(gaps), new TreeMap<>(floors), new TreeMap<>(scans));
     }
@@ -122,7 +122,7 @@ final class MemberLists {
         awaited = round;
         addMembers(node.ring().topology());
         for (MemberList list : lists.values()) {
-            boolean needsPage = hasBegun || list.position.equals(NameMessages.BEGINNING);
+            boolean needsPage = hasBegun || list.reader.position().equals(NameMessages.BEGINNING);
             if (needsPage && !list.isAsked && list.page == null && isReached(list.memberId)) {
                 ask(list);
             }
@@ -144,11 +144,11 @@ final class MemberLists {
     private void ask(MemberList list) {
         list.isAsked = true;
         list.askedNanos = loop.nanoTime();
-        messages.ask(list.memberId, wanted, hasBegun ? list.position : ChangePosition.NONE, page -> {
+        messages.ask(list.memberId, wanted, hasBegun ? list.reader.position() : ChangePosition.NONE, page -> {
             list.isAsked = false;
             // A member with a newer catalog may have stopped listing the wanted keys.
             list.page = page != null
-                            && page.watchVersion() <= node.catalog().current().version()
+                            && page.header().watchVersion() <= node.catalog().current().version()
                     ? page
                     : null;
             if (awaited != null && lists.values().stream().noneMatch(each -> each.isAsked)) {
@@ -172,11 +172,11 @@ final class MemberLists {
         Map<MemberList, ChangePosition> ends = new LinkedHashMap<>();
         for (MemberList list : lists.values()) {
             if (list.page instanceof NamePage page) {
-                if (page.isBroken()) {
+                if (page.header().isBroken()) {
                     noteGap(list.memberId);
                 }
                 pages.add(new Names(page.names(), list.pass(page, number)));
-                ends.put(list, page.end());
+                ends.put(list, page.header().end());
             }
         }
         List<Integer> cleared = raiseFloors(ring.topology());
@@ -187,13 +187,13 @@ final class MemberLists {
         }
         boolean isLost = gaps.size() > gapsMax || mayHaveMissedMember;
         if (isLost) {
-            ends.forEach(MemberList::skipTo);
+            ends.forEach((list, end) -> list.reader.skipTo(end));
         }
         if (isLost || lists.values().stream().allMatch(this::makesUpForGaps)) {
             forgive();
         }
         boolean isBehind =
-                ends.entrySet().stream().anyMatch(each -> each.getKey().position.isBefore(each.getValue()));
+                ends.entrySet().stream().anyMatch(each -> each.getKey().reader.position().isBefore(each.getValue()));
         return new Round(number, isLost ? List.of() : pages, isLost, cleared, isBehind);
     }
 
@@ -249,7 +249,7 @@ final class MemberLists {
     /** Each member that gets its position later has a gap then. */
     private boolean mayBegin() {
         List<MemberList> missing = lists.values().stream()
-                .filter(list -> list.position.equals(NameMessages.BEGINNING))
+                .filter(list -> list.reader.position().equals(NameMessages.BEGINNING))
                 .toList();
         boolean waits = loop.nanoTime() - madeNanos < START_PATIENCE_NANOS
                 && missing.stream().anyMatch(list -> !node.liveness().isDown(list.memberId));

@@ -1,8 +1,8 @@
 package io.ringtail.server.changes;
 
+import io.ringtail.cluster.changes.PageHeader;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
-import io.ringtail.engine.changes.ChangePosition;
 import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
@@ -13,25 +13,16 @@ import java.util.SortedMap;
  * The answer to NAMES: the wanted keys that a page of a member's change list names. Layout in {@code
  * docs/formats/node-protocol.md}. Immutable.
  *
- * @param watchVersion of the catalog whose prefixes the member lists
- * @param mayLackWrites whether the member has amnesia, or entries that it has not stored in time
- * @param isBroken whether the position that was asked for is gone. The page then leads to the end of the list
  * @param floors up to which time each database is cleared at the member; 0 is left out
  * @param names each key once, and without subkeys
  */
 record NamePage(
-        long watchVersion,
-        boolean mayLackWrites,
-        boolean isBroken,
-        ChangePosition next,
-        ChangePosition end,
+        PageHeader header,
         SortedMap<Integer, Long> floors,
         List<ChangedName> names) {
 
     void write(MessageWriter out) {
-        out.writeLong(watchVersion).writeBoolean(mayLackWrites).writeBoolean(isBroken);
-        ReaderPosition.write(out, next);
-        ReaderPosition.write(out, end);
+        header.write(out);
         ReaderPosition.writeByDatabase(out, floors);
         out.writeVarint(names.size());
         for (ChangedName name : names) {
@@ -44,11 +35,7 @@ record NamePage(
 
     static NamePage read(MessageReader in) {
         NamePage page = new NamePage(
-                in.readLong(),
-                in.readBoolean(),
-                in.readBoolean(),
-                ReaderPosition.readPosition(in),
-                ReaderPosition.readPosition(in),
+             PageHeader.read(in),
                 ReaderPosition.readByDatabase(in),
                 readNames(in));
         in.finish();

@@ -1,5 +1,6 @@
 package io.ringtail.server.changes;
 
+import io.ringtail.cluster.changes.PageHeader;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.changes.ChangePosition;
@@ -30,7 +31,7 @@ public record ReaderPosition(
 
     public void write(MessageWriter out) {
         out.writeLong(epoch).writeByte(gapsMax).writeVarint(lists.size());
-        lists.forEach((memberId, position) -> write(out.writeLong(memberId), position));
+        lists.forEach((memberId, position) -> PageHeader.writePosition(out.writeLong(memberId), position));
         out.writeVarint(gaps.size());
         gaps.forEach(out::writeLong);
         writeByDatabase(out, floors);
@@ -43,21 +44,13 @@ public record ReaderPosition(
         int gapsMax = in.readByte();
         SortedMap<Long, ChangePosition> lists = new TreeMap<>();
         for (int left = in.readVarint(in.remaining()); left > 0; left--) {
-            lists.put(in.readLong(), readPosition(in));
+            lists.put(in.readLong(), PageHeader.readPosition(in));
         }
         SortedSet<Long> gaps = new TreeSet<>();
         for (int left = in.readVarint(in.remaining()); left > 0; left--) {
             gaps.add(in.readLong());
         }
         return new ReaderPosition(epoch, gapsMax, lists, gaps, readByDatabase(in), readByDatabase(in));
-    }
-
-    static void write(MessageWriter out, ChangePosition position) {
-        out.writeLong(position.mark()).writeLong(position.offset());
-    }
-
-    static ChangePosition readPosition(MessageReader in) {
-        return new ChangePosition(in.readLong(), in.readLong());
     }
 
     static void writeByDatabase(MessageWriter out, SortedMap<Integer, Long> numbers) {

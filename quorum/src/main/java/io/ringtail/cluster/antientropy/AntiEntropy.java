@@ -1,9 +1,10 @@
 package io.ringtail.cluster.antientropy;
 
 import io.ringtail.cluster.antientropy.RangeRepair.Surroundings;
+import io.ringtail.cluster.changes.ChangeServer;
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.replica.ReplicaClock;
-import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.Books;
@@ -11,6 +12,7 @@ import io.ringtail.cluster.settle.SettledTimes;
 import io.ringtail.cluster.topology.Replication;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
+import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.TokenBucket;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.changes.ChangePosition;
@@ -119,9 +121,9 @@ public final class AntiEntropy {
         return new RepairServer(here, counters, loop, beginTurn);
     }
 
-    /** Answers CHANGES on one loop. */
-    public ChangeServer changeServer(Loop loop, UnappliedKeys unapplied) {
-        return new ChangeServer(here, store.changeList(), unapplied, loop);
+    /** Answers CHANGES on the loop of a server. */
+    public void serveChanges(ChangeServer server, ReplyPath from, long id, MessageReader body) {
+        ChangeDigests.serve(here, server, from, id, body);
     }
 
     /** Begins the first cycle, some time within an interval. */

@@ -1,6 +1,8 @@
 package io.ringtail.cluster.antientropy;
 
 import io.ringtail.cluster.antientropy.RepairedData.Item;
+import io.ringtail.cluster.changes.ListReader;
+import io.ringtail.cluster.changes.PageHeader;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
@@ -17,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads another replica's change list up to its present end, and merges the named records that this node lacks. Usually
@@ -60,12 +61,9 @@ public final class ChangePull {
     private final long epoch;
     private final BooleanSupplier isUrgent;
     private final Consumer<Outcome> told;
-    private ChangePosition position;
+    private final ListReader<ChangePosition> reader;
 
-    /** The end that the first page has named. A busy list would run away from the pull otherwise. */
-    private @Nullable ChangePosition goal;
-
-    /** What the replica has regained since the first page lies behind the goal. */
+    /** What the replica has regained since the first page lies behind the reader's goal. */
     private boolean hadAmnesia;
 
     ChangePull(
@@ -80,17 +78,17 @@ public final class ChangePull {
         this.epoch = here.ringView().ring().epoch();
         this.isUrgent = isUrgent;
         this.told = told;
-        position = from;
+        reader = new ListReader<>(from);
     }
 
     void askForPage() {
         MessageWriter request =
                 Calls.begin(new MessageWriter(), MessageType.CHANGES).writeLong(epoch);
-        ChangesMessage.write(request, position);
+        PageHeader.writePosition(request, reader.position());
         ask(request, body -> {
             ChangesMessage page = ChangesMessage.read(body);
             if (page.changes().isEmpty() && page.floors().isEmpty()) {
-                pass(page);
+                pass(page.header());
             } else {
                 offload(() -> differing(page), keys -> fetch(page, keys));
             }
@@ -113,7 +111,7 @@ public final class ChangePull {
 
     private void fetch(ChangesMessage page, List<Key> keys) {
         if (keys.isEmpty()) {
-            pass(page);
+            pass(page.header());
             return;
         }
         MessageWriter request = Calls.begin(new MessageWriter(), MessageType.FETCH)
@@ -123,7 +121,7 @@ public final class ChangePull {
         ask(request, body -> {
             List<Item> items = RangeReader.readRecords(body, asked);
             // Only the last page can name records whose proposals are still on their way here.
-            int waitedMillis = page.next().equals(page.end()) ? 0 : PATIENCE_MILLIS;
+            int waitedMillis = page.header().next().equals(page.header().end()) ? 0 : PATIENCE_MILLIS;
             merge(items, waitedMillis, () -> fetch(page, keys.subList(items.size(), keys.size())));
         });
     }
@@ -162,20 +160,17 @@ public final class ChangePull {
         return missing;
     }
 
-    private void pass(ChangesMessage page) {
-        position = page.next();
-        // A replica that has restarted lists its latest changes again, in a new segment behind the first goal.
-        goal = goal == null || goal.mark() != page.end().mark() ? page.end() : goal;
-        hadAmnesia |= page.hasAmnesia();
-        if (!page.isBroken() && position.isBefore(goal)) {
+    private void pass(PageHeader page) {
+        hadAmnesia |= page.mayLackWrites();
+        if (reader.pass(page, reader.position()).readThrough() == null) {
             askForPage();
         } else {
-            told.accept(new Reached(position, page.isBroken(), page.watchVersion(), hadAmnesia));
+            told.accept(new Reached(reader.position(), page.isBroken(), page.watchVersion(), hadAmnesia));
         }
     }
 
     private void fail() {
-        around.loop().execute(() -> told.accept(new Failed(position)));
+        around.loop().execute(() -> told.accept(new Failed(reader.position())));
     }
 
     private void ask(MessageWriter request, Consumer<MessageReader> answered) {

@@ -4,8 +4,8 @@
  * exchange those.
  *
  * <p>The package does not decide who is a replica: callers name the member, the range and the keys. Uses the engine and
- * {@code cluster.flaw}, {@code message}, {@code topology}, {@code ring}, {@code settle}, {@code transport} and
- * {@code replica}.
+ * {@code cluster.flaw}, {@code message}, {@code topology}, {@code ring}, {@code settle}, {@code transport},
+ * {@code changes} and {@code replica}.
  *
  * <p>Start reading at {@link io.ringtail.cluster.antientropy.AntiEntropy}, which schedules the comparisons;
  * {@link io.ringtail.cluster.antientropy.RangeRepair} is one of them.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.antientropy.ChangesMessage.Change;
 import io.ringtail.cluster.antientropy.CompareMessage.Floor;
+import io.ringtail.cluster.changes.PageHeader;
 import io.ringtail.cluster.message.DamagedMessages;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MessageWriter;
@@ -15,11 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ChangesMessageTest {
     private static final ChangesMessage MESSAGE = new ChangesMessage(
-            4,
-            true,
-            false,
-            new ChangePosition(-1, 20),
-            new ChangePosition(-3, 40),
+            new PageHeader(4, true, false, new ChangePosition(-1, 20), new ChangePosition(-3, 40)),
             List.of(new Floor(2, 77)),
             List.of(
                     new Change(new Key().set(0, new byte[] {'a'}), new Digest().set(new Record().setTombstone(5, 6))),
