@@ -76,5 +76,7 @@ public enum CommandFlag {
     /** Runs the commands of the client's transaction. */
     RUNS_QUEUE,
     /** Runs the command that its arguments are, and tells how that went. */
-    TRACES
+    TRACES,
+    /** Counts the replicas that have its client's writes, so those writes have to end first. */
+    COUNTS_COPIES
 }

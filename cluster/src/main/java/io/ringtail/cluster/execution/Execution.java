@@ -16,14 +16,11 @@ import io.ringtail.cluster.store.StoreReader;
 import io.ringtail.cluster.store.StoreSource;
 import io.ringtail.cluster.strict.BorrowedLocks;
 import io.ringtail.cluster.strict.EntryCommit;
-import io.ringtail.cluster.strict.SnapshotCheck;
 import io.ringtail.cluster.view.Claimant;
-import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Pause;
-import io.ringtail.cluster.view.Source;
 import io.ringtail.cluster.view.Suspension;
 import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.StoreSession;
@@ -31,12 +28,12 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Stripes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What one thread runs commands with: the {@link DataView} of handlers, the exclusive section, and the turn. For each
- * command it chooses the {@link Source} and the {@link Commit} behind the view, by whether the node is alone.
+ * command it chooses the {@link Backend} behind the view, by whether the node is alone.
  *
  * <p>Each event loop and each worker has one, and closes it. Confined to that thread. For a command that writes:
  *
@@ -63,17 +60,13 @@ public final class Execution implements AutoCloseable {
     /** Clients that have changed something in this turn. */
     private final List<KnownSynced> changed = new ArrayList<>();
     private final @Nullable Peers peers;
-    private Source clusterSource;
-    private Commit clusterCommit;
-    private @Nullable Fetcher fetcher;
-    private @Nullable SlotOwners owners;
-    private @Nullable BorrowedLocks borrowed;
-    private @Nullable SnapshotCheck snapshot;
-    private @Nullable EntryCommit entries;
-    private @Nullable ClusterCommit loopCommit;
-    private boolean isDistributed;
+    private final Backend standalone;
+    /** For the times when the node has others. */
+    private final Backend shared;
 
-    private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock) {
+    private Backend backend;
+
+    private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock, BiFunction<RunContext, Backend, Backend> sharing) {
         this.node = node;
         this.peers = peers;
         section = new CriticalSection(node.lock, node.wallClock, node.store.stoppedClocks(), mayBlock);
@@ -81,8 +74,6 @@ public final class Execution implements AutoCloseable {
         StoreReader reader = new StoreReader(store, node.store.residents(), node.store.spills(), section);
         storeSource = new StoreSource(node.store, reader, section, node.collections.knownMembers(), node.census());
         storeCommit = new StoreCommit(node.store, store, reader, section);
-        clusterSource = storeSource;
-        clusterCommit = storeCommit;
         overlay = new Overlay(
                 section, reader.residents(), node.store.spills(), node.bulkOptions(), storeSource, storeCommit);
         context = new RunContext(
@@ -92,27 +83,20 @@ public final class Execution implements AutoCloseable {
         KeyspaceRules rules = new KeyspaceRules(context);
         elements = new CollectionView(node.collections, overlay, new PageFetches(context), rules, rules);
         view = new DataView(overlay, node.clock, node.store.actor(), node.siblingWriter(), node.census(), elements);
+        standalone = new StandaloneBackend(storeSource, storeCommit, node.claims);
+        shared = sharing.apply(context, standalone);
+        backend = standalone;
         node.opened(view);
     }
 
     /** Over a store that no other node has a part in. */
     public static Execution alone(LocalCoordinator node, boolean mayBlock) {
-        return new Execution(node, null, mayBlock);
+        return new Execution(node, null, mayBlock, (_, standalone) -> standalone);
     }
 
     /** For the event loop of {@code peers}. */
     public static Execution onLoop(LocalCoordinator node, Peers peers) {
-        Execution made = new Execution(node, peers, false);
-        RunContext context = made.context;
-        made.fetcher = new Fetcher(context, peers);
-        made.owners = new SlotOwners(peers);
-        made.borrowed = new BorrowedLocks(context, peers, made.fetcher, made.owners);
-        made.snapshot = new SnapshotCheck(context, peers.leaders().node);
-        made.entries = new EntryCommit(context, peers);
-        made.loopCommit = new ClusterCommit(context, peers, made.owners, made.fetcher, made.borrowed, made.entries);
-        made.clusterSource = new FetchedSource(context, peers.quorums(), made.fetcher, made.borrowed, made.snapshot);
-        made.clusterCommit = made.loopCommit;
-        return made;
+        return new Execution(node, peers, false, (context, _) -> new ClusterBackend(context, peers));
     }
 
     /**
@@ -121,10 +105,7 @@ public final class Execution implements AutoCloseable {
      * @param timeoutMillis a little more than a read may take
      */
     public static Execution onWorker(LocalCoordinator node, Peers peers, long timeoutMillis) {
-        Execution made = new Execution(node, peers, true);
-        made.clusterSource = new QuorumSource(made.context, node, peers, timeoutMillis);
-        made.clusterCommit = new BackgroundCommit(made.context, peers);
-        return made;
+        return new Execution(node, peers, true, (context, _) -> new WorkerBackend(new QuorumSource(context, node, peers, timeoutMillis), new BackgroundCommit(context, peers)));
     }
 
     /** Whose command is being run. */
@@ -140,21 +121,27 @@ public final class Execution implements AutoCloseable {
         return elements;
     }
 
-    /** This and the next three exist only on an event loop of a cluster. */
+    private ClusterBackend cluster() {
+        if (shared instanceof ClusterBackend cluster) {
+            return cluster;
+        }
+        throw new IllegalStateException("only an event loop of a cluster fetches, routes and proposes");
+    }
+
     public Fetcher fetcher() {
-        return Objects.requireNonNull(fetcher);
+        return cluster().fetcher;
     }
 
     public SlotOwners owners() {
-        return Objects.requireNonNull(owners);
+        return cluster().owners;
     }
 
     public BorrowedLocks borrowedLocks() {
-        return Objects.requireNonNull(borrowed);
+        return cluster().borrowed;
     }
 
     public EntryCommit entries() {
-        return Objects.requireNonNull(entries);
+        return cluster().entries;
     }
 
     public CriticalSection section() {
@@ -180,7 +167,7 @@ public final class Execution implements AutoCloseable {
         if (peers == null) {
             return false;
         }
-        clusterSource.forgetExpected();
+        shared.source().forgetExpected();
         String refusal = peers.refusal().get();
         if (refusal != null) {
             throw new QuorumException(refusal);
@@ -189,15 +176,15 @@ public final class Execution implements AutoCloseable {
         if (!context.isOn(now)) {
             boolean isAlone = now.hasOnly(peers.selfId());
             context.runOn(now);
-            isDistributed = !isAlone;
-            overlay.use(isAlone ? storeSource : clusterSource, isAlone ? storeCommit : clusterCommit, isAlone);
+            backend = isAlone ? standalone : shared;
+            overlay.use(backend.source(), backend.commit(), isAlone);
         }
-        return isDistributed;
+        return isDistributed();
     }
 
     /** What {@link #begin} has returned last. */
     public boolean isDistributed() {
-        return isDistributed;
+        return backend != standalone;
     }
 
     /**
@@ -207,7 +194,7 @@ public final class Execution implements AutoCloseable {
      *     of a cluster, which waits for the event loops
      */
     public boolean enter(long stripes) {
-        if (section.isHeld() || (isDistributed && section.mayBlock())) {
+        if (section.isHeld() || (isDistributed() && section.mayBlock())) {
             return false;
         }
         section.enter(stripes);
@@ -228,7 +215,7 @@ public final class Execution implements AutoCloseable {
         if (peers != null && (peers.ringView().isFrozen() || !context.isOn(peers.ringView().ring()))) {
             throw Pause.LATER.restart();
         }
-        overlay.admit(readsFirst, isDistributed || node.claims.isEmpty() ? null : node.claims);
+        overlay.admit(readsFirst, backend.guardOfWrites());
     }
 
     /**
@@ -241,15 +228,7 @@ public final class Execution implements AutoCloseable {
 
     /** Commits the staged changes as one. They are visible at once, and durable with the {@linkplain #endTurn turn}. */
     public void commit() {
-        if (isDistributed) {
-            overlay.prepareCommit();
-        }
-        if (isDistributed && loopCommit != null) {
-            loopCommit.commitStaged();
-        } else {
-            overlay.bulk.commitAlone();
-            overlay.commitChanges();
-        }
+        backend.commitCommand(overlay);
         overlay.bulk.resumeClock();
     }
 
@@ -308,8 +287,8 @@ public final class Execution implements AutoCloseable {
     public void abandon(ClientState gone) {
         gone.letGo();
         gone.endWait();
-        if (fetcher != null) {
-            fetcher.release(gone);
+        if (shared instanceof ClusterBackend cluster) {
+            cluster.fetcher.release(gone);
         }
     }
 
@@ -331,25 +310,21 @@ public final class Execution implements AutoCloseable {
 
     /** Before a handler runs: whether it only reads, and {@link #endReading} may restart it. */
     public void beginReading(boolean isRead) {
-        if (snapshot != null) {
-            snapshot.begin(isRead);
-        }
+        backend.beginReading(isRead);
     }
 
     /** Restarts a read whose records may not be of one moment. */
     public void endReading() {
-        if (isDistributed && snapshot != null) {
-            snapshot.end();
-        }
+        backend.endReading();
     }
 
     // ---- scripts
 
     /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
     public void guardKeys() {
-        overlay.guard(isDistributed ? borrowedLocks() : node.claims);
+        overlay.guard(backend.guardOfScripts(node.claims));
         if (client().findings().isLong()) {
-            attach(client().suspend(node.claims, () -> node.stopClock(client().findings()), isDistributed));
+            attach(client().suspend(node.claims, () -> node.stopClock(client().findings()), isDistributed()));
         }
     }
 
@@ -360,11 +335,11 @@ public final class Execution implements AutoCloseable {
 
     /** Goes on with the changes of a suspended command, until {@link #exit} or {@link #detach}. */
     public void attach(Suspension suspension) {
-        if (suspension.isDistributed() != isDistributed) {
+        if (suspension.isDistributed() != isDistributed()) {
             throw Pause.LATER.restart();
         }
         overlay.attach(suspension);
-        overlay.guard(isDistributed && borrowed != null ? borrowed : suspension);
+        overlay.guard(backend.guardOfScripts(suspension));
     }
 
     /**
@@ -388,21 +363,21 @@ public final class Execution implements AutoCloseable {
 
     /** The node that changes the collection at a key for a client; 0 for this node. Throws if none can be reached. */
     public long primaryOf(ClientState of, Key key) {
-        return owners == null ? 0 : owners.placesOf(of).primary(key, true);
+        return shared instanceof ClusterBackend cluster ? cluster.owners.placesOf(of).primary(key, true) : 0;
     }
 
     // ---- ahead of a command
 
     /** Whether this node is a replica of a key and has nothing there. It is a guess: others may have more. */
     public boolean seemsToLack(Key key) {
-        boolean lacks = isDistributed && context.isReplicaOf(key) && context.reader.lacksInMemory(key);
+        boolean lacks = isDistributed() && context.isReplicaOf(key) && context.reader.lacksInMemory(key);
         store.release();
         return lacks;
     }
 
     /** Whether what a command needs is to be prepared before it enters the section: on a worker of a node alone. */
     public boolean worksAhead() {
-        return section.mayBlock() && !isDistributed;
+        return section.mayBlock() && !isDistributed();
     }
 
     public WorkAhead ahead() {
@@ -412,7 +387,7 @@ public final class Execution implements AutoCloseable {
     // ---- after commands
 
     public Acknowledgements acknowledgements() {
-        return new Acknowledgements(client(), node.store, fetcher == null ? null : peers);
+        return new Acknowledgements(client(), node.store, shared instanceof ClusterBackend ? peers : null);
     }
 
     /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */
@@ -435,8 +410,8 @@ public final class Execution implements AutoCloseable {
                 changed.get(i).logged(storeCommit.loggedPosition());
             }
             changed.clear();
-            if (fetcher != null) {
-                fetcher.endTurn();
+            if (shared instanceof ClusterBackend cluster) {
+                cluster.fetcher.endTurn();
             }
         }
     }

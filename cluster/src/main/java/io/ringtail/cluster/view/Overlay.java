@@ -28,6 +28,18 @@ import org.jspecify.annotations.Nullable;
 public final class Overlay implements RecordSink {
     private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
+    /** When the changes of the running command leave the overlay. */
+    private enum Timing {
+        /** At its end, or earlier if the {@link Commit} has no room for them. */
+        STAGED,
+        /** At its end while they fit into memory, because a later write of its transaction may fail the whole. */
+        HELD,
+        /** One by one, without a copy. Only on a single node. */
+        AT_ONCE,
+        /** As {@link #STAGED}, but a sole change at its end needs no copy. Only in a cluster. */
+        SOLE_UNSTAGED
+    }
+
     public final BulkWrites bulk;
     public final FollowedPointer followed = new FollowedPointer();
 
@@ -47,9 +59,7 @@ public final class Overlay implements RecordSink {
     private Source source;
     private Commit commit;
     private boolean isAlone = true;
-    private boolean commitsAtOnce;
-    private boolean mayWriteUnstaged;
-    private boolean holdsChanges;
+    private Timing timing = Timing.STAGED;
     private boolean hasCommitted;
 
     public Overlay(
@@ -119,8 +129,10 @@ public final class Overlay implements RecordSink {
      */
     public void admit(boolean readsFirst, @Nullable KeyGuard others) {
         guard = guard == null ? others : guard;
-        commitsAtOnce = readsFirst && mayCommitEarly();
-        mayWriteUnstaged = readsFirst && !isAlone;
+        if (timing != Timing.HELD) {
+            Timing earliest = !isAlone ? Timing.SOLE_UNSTAGED : guard == null ? Timing.AT_ONCE : Timing.STAGED;
+            timing = readsFirst ? earliest : Timing.STAGED;
+        }
     }
 
     /** Has a guard asked about each key until the attempt ends. */
@@ -133,7 +145,7 @@ public final class Overlay implements RecordSink {
     }
 
     public boolean commitsAtOnce() {
-        return commitsAtOnce;
+        return timing == Timing.AT_ONCE;
     }
 
     public boolean mayCommitEarly() {
@@ -142,12 +154,12 @@ public final class Overlay implements RecordSink {
 
     /** Keeps a worker from committing early while the changes fit into memory, unless it has done so already. */
     public void holdsChanges(boolean holds) {
-        holdsChanges = holds && !hasCommitted;
+        timing = holds && !hasCommitted ? Timing.HELD : Timing.STAGED;
     }
 
     /** Whether {@link #commitEarly} does nothing, so that readers have to look at the staged changes. */
     boolean staysStaged() {
-        return guard != null || holdsChanges;
+        return guard != null || timing == Timing.HELD;
     }
 
     public void attach(Suspension of) {
@@ -244,7 +256,7 @@ public final class Overlay implements RecordSink {
     public void write(Key key, Record record, boolean isWhole) {
         guardWrite(key);
         saveDeferred(key);
-        if (commitsAtOnce) {
+        if (commitsAtOnce()) {
             pin();
             commit.write(key, record, isWhole);
         } else {
@@ -255,7 +267,7 @@ public final class Overlay implements RecordSink {
 
     /** {@link #write} as a command's last use of the data. Its only change need not be staged. */
     void writeLast(Key key, Record register) {
-        if (mayWriteUnstaged && !hasChanges() && commit.writeUnstaged(key, register)) {
+        if (timing == Timing.SOLE_UNSTAGED && !hasChanges() && commit.writeUnstaged(key, register)) {
             hasCommitted = true;
         } else {
             write(key, register, false);
@@ -264,7 +276,7 @@ public final class Overlay implements RecordSink {
 
     @Override
     public void bury(FreedPages pages) {
-        if (commitsAtOnce) {
+        if (commitsAtOnce()) {
             commit.bury(pages);
         } else if (!bulk.bury(pages)) {
             staging.bury(pages);
@@ -275,7 +287,7 @@ public final class Overlay implements RecordSink {
     void patch(Key key, ValuePatch patch, int sizeAfter) {
         guardWrite(key);
         saveDeferred(key);
-        if (commitsAtOnce) {
+        if (commitsAtOnce()) {
             pin();
             commit.patch(key, patch);
         } else {
@@ -381,7 +393,7 @@ public final class Overlay implements RecordSink {
     }
 
     private void save(DeferredChange change) {
-        if (commitsAtOnce && !change.isCommitted()) {
+        if (commitsAtOnce() && !change.isCommitted()) {
             pin();
         }
         boolean isCommitted = change.isCommitted();
@@ -417,10 +429,10 @@ public final class Overlay implements RecordSink {
             throw new QuorumException("OOM the changes of a script, of a command beside a long script, or of SWAPDB"
                     + " may take " + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
         }
-        if (holdsChanges && changes.bytes(false) > GUARDED_BYTES_MAX) {
-            holdsChanges = false;
+        if (timing == Timing.HELD && changes.bytes(false) > GUARDED_BYTES_MAX) {
+            timing = Timing.STAGED;
         }
-        if (commitsAtOnce || !commit.hasRoom(changes.count(), changes.bytes(false))) {
+        if (commitsAtOnce() || !commit.hasRoom(changes.count(), changes.bytes(false))) {
             commitEarly();
         }
     }
@@ -475,9 +487,7 @@ public final class Overlay implements RecordSink {
         boolean committed = hasCommitted;
         detach();
         hasCommitted = false;
-        commitsAtOnce = false;
-        holdsChanges = false;
-        mayWriteUnstaged = false;
+        timing = Timing.STAGED;
         changes.clear();
         inPlace.end();
         deferred.rollBack(Savepoint.COMMIT);

@@ -4,7 +4,6 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.WriteKind;
 import io.ringtail.protocol.ReplyWriter;
@@ -13,7 +12,6 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.NamedDatabases;
-import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Destination;
@@ -21,29 +19,21 @@ import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobExecutor;
 import io.ringtail.server.job.JobState;
-import io.ringtail.server.job.JobState.Blocked;
-import io.ringtail.server.job.JobState.ForOwner;
 import io.ringtail.server.job.JobState.HandedBack;
 import io.ringtail.server.job.JobState.InParts;
 import io.ringtail.server.job.JobState.Wait;
-import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.WriteGate;
 import io.ringtail.server.job.parts.Trace;
 import io.ringtail.server.job.run.ErrorReplies;
 import io.ringtail.server.job.run.MonitorFeed;
-import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.SharedSection;
 import io.ringtail.server.job.run.Statistics;
-import io.ringtail.server.job.run.TrackedReads;
 import io.ringtail.server.job.run.WriteKinds;
 import io.ringtail.server.job.transaction.SplitTransaction;
-import io.ringtail.server.job.transaction.StepOrder;
 import io.ringtail.server.session.Session;
-import io.ringtail.server.session.Tracker;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +54,10 @@ public final class Dispatcher implements JobExecutor {
     private final BusySlots busySlots = new BusySlots();
     private final WriteGate writeGate = new WriteGate();
     private final JobRoutes routes;
-    private final JobDriver driver;
+    private final LocalRuns local;
+    private final JobPlacement placement;
+    private final JobDriver standalone;
+    private final JobDriver cluster;
     private final LookAhead ahead;
     private long startNanos;
 
@@ -78,7 +71,10 @@ public final class Dispatcher implements JobExecutor {
         kinds = new WriteKinds(services.table());
         checks = new CommandChecks(runner, kinds, writeGate);
         routes = new JobRoutes(call, services.messaging(), busySlots);
-        driver = new JobDriver(runner, routes);
+        local = new LocalRuns(context, runner, checks);
+        placement = new JobPlacement(runner, local, routes);
+        standalone = new StandaloneDriver(runner, local);
+        cluster = new ClusterDriver(execution, local, placement, routes, busySlots);
         ahead = new LookAhead(services.table(), call);
     }
 
@@ -112,7 +108,7 @@ public final class Dispatcher implements JobExecutor {
 
     @Override
     public Footprint footprint(Job job) {
-        return routes.footprint(job, mayWait(job));
+        return routes.footprint(job, LocalRuns.mayWait(job));
     }
 
     @Override
@@ -141,87 +137,16 @@ public final class Dispatcher implements JobExecutor {
         if (command.has(CommandFlag.AWAITS) && job.client().pending.hasWrites()) {
             return Wait.BEHIND;
         }
-        return execution.isDistributed() ? runInCluster(job, reply) : runAlone(job, reply);
+        return driver().run(job, reply);
     }
 
-    private JobState runAlone(Job job, ReplyWriter reply) {
-        announce(job);
-        if (job.queued() != null && SplitTransaction.isNeededAlone(job)) {
-            return split(job, reply);
-        }
-        JobState state = mayWait(job) ? runOrWait(job, reply) : driver.runHere(job, job.origin(), reply);
-        if (execution.overlay.hasDeferred() && mayBeAwaited(job)) {
-            // As in Redis, waiting clients are served before the next command.
-            runner.section.leave();
-        }
-        return state;
+    @Override
+    public JobState queueAt(Job job, int slot) {
+        return driver().queueAt(job, slot);
     }
 
-    private JobState split(Job job, ReplyWriter reply) {
-        if (!job.client().pending.isEmpty()) {
-            return Wait.BEHIND;
-        }
-        return switch (StepOrder.of(Objects.requireNonNull(job.queued()), job.caller(), call.databaseCount())) {
-            case StepOrder.Refused(String reason) -> checks.reject(job, job.command(), reply, reason);
-            case StepOrder.Placed placed -> SplitTransaction.begin(job, placed).advance(context, runner, job, reply);
-        };
-    }
-
-    private boolean mayBeAwaited(Job job) {
-        return !services.waiting().isEmpty()
-                && (!Plan.hasOneKey(job.command()) || services.waiting().hasLines(firstSlot(job)));
-    }
-
-    private static int firstSlot(Job job) {
-        Request request = job.request();
-        return HashSlot.of(request.array(), request.offset(1), request.size(1));
-    }
-
-    private JobState runInCluster(Job job, ReplyWriter reply) {
-        if (!job.isAnnounced()
-                && isReadOfBusySlot(job)
-                && driver.queueAt(job, firstSlot(job), true) instanceof ForOwner leaving) {
-            announce(job);
-            return leaving;
-        }
-        announce(job);
-        if (SplitTransaction.isNeeded(job)) {
-            return split(job, reply);
-        }
-        if (mayWait(job)) {
-            return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;
-        }
-        return execution.mayBlock() ? driver.runHere(job, job.origin(), reply) : driver.run(job, reply, Followers.NONE);
-    }
-
-    private boolean isReadOfBusySlot(Job job) {
-        return !busySlots.isEmpty()
-                && job.isRead()
-                && JobRoutes.isBriefRead(job.command())
-                && routes.isBusy(firstSlot(job));
-    }
-
-    /** Only what a client has sent itself waits for elements. */
-    private static boolean mayWait(Job job) {
-        if (!job.command().has(CommandFlag.BLOCKING) || job.session() == null) {
-            return false;
-        }
-        Taking taking = job.command().taking();
-        return taking != null && taking.timeoutMillis(job.request()) != Taking.NO_WAIT;
-    }
-
-    private JobState runOrWait(Job job, ReplyWriter reply) {
-        int mark = reply.mark();
-        long beginNanos = call.clockNanos();
-        JobState state = driver.runHere(job, Origin.TRY, reply);
-        if (state == JobState.ANSWERED && Taking.isNothing(reply.mark() - mark)) {
-            reply.rollback(mark);
-            return new Blocked(true);
-        }
-        if (state == JobState.ANSWERED) {
-            runner.statistics.logIfSlow(job.caller(), job.request(), call.clockNanos() - beginNanos);
-        }
-        return state == Wait.FOR_WORKER ? new Blocked(false) : state;
+    private JobDriver driver() {
+        return execution.isDistributed() ? cluster : standalone;
     }
 
     /** Has the command that the arguments are run in place of the job. */
@@ -238,36 +163,8 @@ public final class Dispatcher implements JobExecutor {
         if (!job.client().pending.isEmpty()) {
             return Wait.BEHIND;
         }
-        announce(job);
+        local.announce(job);
         return new InParts(new Trace(services, job.caller(), traced));
-    }
-
-    @Override
-    public JobState queueAt(Job job, int slot) {
-        JobState state = execution.isDistributed() ? driver.queueAt(job, slot, false) : Wait.BEHIND;
-        if (state instanceof ForOwner) {
-            announce(job);
-        }
-        return state;
-    }
-
-    /** Once for a job, however often it runs until it is answered. */
-    private void announce(Job job) {
-        Session session = job.session();
-        if (job.isAnnounced() || session == null) {
-            return;
-        }
-        job.announced();
-        session.began(job.command().fullName());
-        Tracker tracker = session.tracker();
-        if (tracker != null) {
-            // A key has to be remembered after its last change, and before it is read.
-            runner.section.leave();
-            TrackedReads.begin(services, tracker, job, execution.isDistributed());
-        }
-        if (job.queued() == null) {
-            MonitorFeed.send(services, session, job.request());
-        }
     }
 
     /** Later jobs depend on the database that a transaction selects, and monitors see it only when it has run. */
@@ -353,7 +250,7 @@ public final class Dispatcher implements JobExecutor {
         }
         job.findings().note(Finding.NEEDS_LOCKS);
         job.client().intent.kind(kinds.of(job));
-        return driver.run(job, reply, followers);
+        return placement.run(job, reply, followers);
     }
 
     /**
@@ -366,7 +263,7 @@ public final class Dispatcher implements JobExecutor {
         ClientState client = first.client();
         boolean sharesRoom =
                 !execution.mayLackRoom() || (kind == client.intent.kind() && !job.hasScripts() && !first.hasScripts());
-        if (!sharesRoom || !driver.mayFollow(job, first) || !runner.follow(job, reply, stagedBytesMax)) {
+        if (!sharesRoom || !placement.mayFollow(job, first) || !runner.follow(job, reply, stagedBytesMax)) {
             return false;
         }
         client.intent.kind(client.intent.kind().and(kind));

@@ -27,76 +27,39 @@ import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.JobState.ForOwner;
 import io.ringtail.server.job.JobState.HandedBack;
-import io.ringtail.server.job.JobState.InParts;
 import io.ringtail.server.job.JobState.Wait;
-import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.parts.PartsCutter;
 import io.ringtail.server.job.run.Plan;
-import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
-import java.util.Objects;
 
 /**
- * Takes a job as far as it gets without waiting: it runs the job, and when a run ends with a {@link Restart}, it gets
- * what was missing or finds the job's route. Pipelines and the queues of slots drive their jobs alike.
+ * Takes a job of a cluster as far as it gets without waiting. It runs the job, and when a run ends with a {@link
+ * Restart}, it gets what was missing or finds the job's route. Pipelines and the queues of slots use it alike.
  *
- * <p>On a node alone every job runs at once. So do reads and blind writes of one key in a cluster. Any other job is
- * routed first. One for each thread that runs jobs; confined to it.
+ * <p>Reads and blind writes of one key run at once. Any other job is routed first. Confined to its event loop.
  */
-final class JobDriver {
+final class JobPlacement {
 
-    private static final String RING_CHANGES =
-            "CLUSTERDOWN the cluster is letting nodes in and its partitions change owners, try again";
 
     /** How long a leader is waited for that may be running a command in the background. A silent link ends sooner. */
     private static final long LONG_COMMAND_MILLIS = 3_600_000;
 
     private final Execution execution;
     private final Runner runner;
+    private final LocalRuns local;
     private final JobRoutes routes;
     private final Plan plan;
     private final PartsCutter cutter;
 
-    JobDriver(Runner runner, JobRoutes routes) {
+    JobPlacement(Runner runner, LocalRuns local, JobRoutes routes) {
+        this.local = local;
         this.execution = runner.call.execution();
         this.runner = runner;
         this.routes = routes;
         this.plan = routes.plan;
         this.cutter = new PartsCutter(runner.call);
-    }
-
-    /** Runs a job that needs no route: on a node alone, or on a worker. */
-    JobState runHere(Job job, Origin countedAs, ReplyWriter reply) {
-        Restart.Cause cause = runner.run(job, countedAs, reply, Followers.NONE);
-        return cause == null ? JobState.ANSWERED : await(cause, job, reply);
-    }
-
-    private JobState await(Restart.Cause cause, Job job, ReplyWriter reply) {
-        if (cause instanceof Obstacle || cause == Pause.BUSY || cause == Pause.LATER) {
-            job.client().endSuspension();
-        }
-        return switch (cause) {
-            case Obstacle _ -> Wait.IN_LINE;
-            case Pause.WORKER -> Wait.FOR_WORKER;
-            case Pause.BUSY -> Wait.POSTPONED;
-            case Pause.SUSPENDED -> leave(job);
-            case Pause.CALLBACK -> job.parts() instanceof Parts parts ? new InParts(parts) : Wait.CALLBACK;
-            case Pause.LATER ->
-                job.findings().retries() ? Wait.POSTPONED : runner.fail(job, job.command(), reply, RING_CHANGES);
-            case Rerun _, Reroute _ ->
-                throw new IllegalStateException(job.command().fullName() + ": " + cause);
-        };
-    }
-
-    /** Starts the thread that a suspended job waits for. A worker leaves that to the job's loop. */
-    private JobState leave(Job job) {
-        if (execution.mayBlock()) {
-            return Wait.POSTPONED;
-        }
-        Objects.requireNonNull(job.client().suspension()).leave(job.host()::resumeSoon);
-        return Wait.CALLBACK;
     }
 
     /**
@@ -155,22 +118,33 @@ final class JobDriver {
         if (!writes && findings.isOvertaken()) {
             keepWritersOut(job);
         }
-        PendingOperations pending = job.client().pending;
-        if (findings.has(Finding.FOLLOWS_EARLIER_WRITES) && !pending.mayPublish()) {
+        if (findings.has(Finding.FOLLOWS_EARLIER_WRITES) && !client.pending.mayPublish()) {
             return Wait.BEHIND;
         }
         QueuedTransaction queued = job.queued();
         if (!client.intent.writes() || (queued != null && queued.transaction().failed())) {
-            // Until they have ended, no store shows a clearing, and nobody counts the copies of a write.
-            boolean needsAll = command.firstKey() == 0 && command.name().startsWith("wait");
-            return (needsAll ? pending.hasWrites() : pending.hasBarrier()) ? Wait.BEHIND : JobState.READY;
+            return beginRead(job);
         }
+        return beginWrite(job, followers);
+    }
+
+    /** Until earlier writes have ended, no store shows a clearing, and nobody counts the copies of a write. */
+    private static JobState beginRead(Job job) {
+        PendingOperations pending = job.client().pending;
+        boolean waits = job.command().has(CommandFlag.COUNTS_COPIES) ? pending.hasWrites() : pending.hasBarrier();
+        return waits ? Wait.BEHIND : JobState.READY;
+    }
+
+    private JobState beginWrite(Job job, Followers followers) {
+        JobFindings findings = job.findings();
+        Command command = job.command();
+        PendingOperations pending = job.client().pending;
         // A clearing and a write may each be repeated with a later time, so one has to end before the other begins.
         if (pending.hasBarrier() || (Plan.clears(command) && pending.hasWrites())) {
             return Wait.BEHIND;
         }
-        client.fetched.want(findings.has(Finding.NEEDS_REPLICA) ? ValuePart.ALL : Plan.wanted(command));
-        if (queued != null
+        job.client().fetched.want(findings.has(Finding.NEEDS_REPLICA) ? ValuePart.ALL : Plan.wanted(command));
+        if (job.queued() != null
                 || findings.has(Finding.NEEDS_REPLICA)
                 || findings.has(Finding.NEEDS_LOCKS)
                 || findings.has(Finding.NEEDS_PARTS)
@@ -216,7 +190,7 @@ final class JobDriver {
             return JobState.ANSWERED;
         }
         if (cause == Pause.SUSPENDED) {
-            return leave(job);
+            return local.leave(job);
         }
         client.pending.unshow(shownBefore);
         if (cause == Reroute.FETCH && client.isPlaced()) {
@@ -229,7 +203,7 @@ final class JobDriver {
             case Reroute.LOCK -> client.intent.writes() ? placeAtReplica(job, followers) : begin(job, followers);
             case Reroute.ORDER -> begin(job, followers);
             case Reroute.PARTS -> inParts(job, followers);
-            case Pause _, Obstacle _, Rerun _ -> await(cause, job, reply);
+            case Pause _, Obstacle _, Rerun _ -> local.await(cause, job, reply);
         };
     }
 

@@ -13,8 +13,6 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.KeyPositions;
-import io.ringtail.server.command.NamedElements;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
@@ -23,7 +21,6 @@ import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.job.run.JobStripes;
 import io.ringtail.server.job.run.MonitorFeed;
-import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.job.run.Preparation;
 import io.ringtail.server.job.run.RunContext;
 import io.ringtail.server.job.run.SharedSection;
@@ -47,6 +44,17 @@ final class Runner implements StepRunner {
     /** A value that was read is let go of after the command when it has more bytes. */
     private static final int KEPT_VALUE_BYTES = 1 << 20;
 
+    /** How one attempt of a job uses the data. */
+    private enum Access {
+        UNLOCKED_READ,
+        /** A read in the exclusive section. */
+        EXCLUSIVE_READ,
+        /** A brief write that nobody listens to, and that cannot fail halfway. */
+        PLAIN_WRITE,
+        /** Any other write, and all that holds a slot's lock in a cluster. */
+        STAGED_WRITE
+    }
+
     final Services services;
     final Call call;
     final ScriptRuns scripts;
@@ -57,6 +65,7 @@ final class Runner implements StepRunner {
     private final Messaging messaging;
     private final Execution execution;
     private final JobStripes stripes;
+    private final UnlockedReads reads;
     /** The time that the followers of the current job have taken. */
     private long followersNanos;
 
@@ -69,6 +78,7 @@ final class Runner implements StepRunner {
         this.statistics = context.statistics();
         this.stripes = new JobStripes(execution.section().isStriped());
         this.section = new SharedSection(execution);
+        this.reads = new UnlockedReads(call, execution);
         this.scripts = new ScriptRuns(context);
     }
 
@@ -148,29 +158,30 @@ final class Runner implements StepRunner {
         Command command = job.command();
         begin(job, reply);
         call.messages().begin(messaging.eventFlags());
-        boolean writes = command.has(CommandFlag.WRITE) || job.queued() != null || command.has(CommandFlag.SCRIPT);
-        boolean isLocked = false;
-        if (execution.isDistributed()) {
-            execution.beginReading(command.usesNamedKeysOnly());
-            isLocked = job.client().isLocked();
+        execution.beginReading(command.usesNamedKeysOnly());
+        return switch (accessOf(job)) {
+            case UNLOCKED_READ -> read(job, command);
+            case EXCLUSIVE_READ -> attemptExclusive(job, false, reply, followers);
+            case PLAIN_WRITE -> writePlainly(job, command);
+            case STAGED_WRITE -> attemptExclusive(job, true, reply, followers);
+        };
+    }
+
+    private Access accessOf(Job job) {
+        Command command = job.command();
+        if (execution.isDistributed() && job.client().isLocked()) {
+            return Access.STAGED_WRITE;
         }
-        if (!writes
-                && !isLocked
-                && !command.has(CommandFlag.EXCLUSIVE)
-                && !job.client().findings().isOvertaken()) {
-            return read(job, command);
+        if (command.has(CommandFlag.WRITE) || job.queued() != null || command.has(CommandFlag.SCRIPT)) {
+            boolean isBrief = !execution.mayBlock() && !job.findings().has(Finding.IN_BACKGROUND);
+            return isBrief && job.tracker() == null && needsNoStaging(command) ? Access.PLAIN_WRITE : Access.STAGED_WRITE;
         }
-        boolean isPlain = writes
-                && !isLocked
-                && command.has(CommandFlag.READS_FIRST)
-                && !execution.mayBlock()
-                && !job.findings().has(Finding.IN_BACKGROUND)
-                && job.tracker() == null
-                && !isListenedTo();
-        if (!isPlain) {
-            return attemptExclusive(job, writes || isLocked, reply, followers);
-        }
-        return writePlainly(job, command);
+        boolean keepsWritersOut = command.has(CommandFlag.EXCLUSIVE) || job.client().findings().isOvertaken();
+        return keepsWritersOut ? Access.EXCLUSIVE_READ : Access.UNLOCKED_READ;
+    }
+
+    private boolean needsNoStaging(Command command) {
+        return command.has(CommandFlag.READS_FIRST) && !isListenedTo();
     }
 
     private void begin(Job job, ReplyWriter reply) {
@@ -185,62 +196,13 @@ final class Runner implements StepRunner {
         } else {
             section.leave();
         }
-        try {
-            execution.readCheck.begin(execution.mayBlock() && readsSeveralRecords(job));
-            call.run(command);
-            if (!showsOneMoment(job)) {
-                return false;
-            }
-        } finally {
-            execution.endUnlockedRead();
+        if (!reads.run(job)) {
+            return false;
         }
-        execution.endReading();
         if (call.messages().count() > 0) {
             publish(outgoing(job, false));
         }
         return true;
-    }
-
-    /**
-     * Sees to it that a read of several records shows one moment, although it has taken no lock. If a writer has come
-     * in between, it runs again and keeps writers out. An event loop of a cluster has {@link
-     * io.ringtail.cluster.strict.SnapshotCheck} instead.
-     *
-     * @return false if the job has to run again at once; it is restarted if later
-     */
-    private boolean showsOneMoment(Job job) {
-        if (!execution.mayBlock()) {
-            boolean isTorn = (execution.readCheck.hasMetWriter() && readsSeveralRecords(job))
-                    || execution.readCheck.hasPointerMoved();
-            if (isTorn) {
-                job.findings().lockReads();
-            }
-            return !isTorn;
-        }
-        if (!execution.readCheck.areVersionsUnchanged() || execution.readCheck.hasPointerMoved()) {
-            // Only an event loop can borrow the locks of the keys that patterns name.
-            boolean needsLoop =
-                    execution.isDistributed() && job.command().name().equals("sort_ro");
-            if (needsLoop) {
-                job.findings().lockReads();
-            } else {
-                job.findings().lockWalk();
-            }
-            throw Pause.LATER.restart();
-        }
-        return true;
-    }
-
-    /** Commands with a cursor are not among them: they promise no moment. */
-    private static boolean readsSeveralRecords(Job job) {
-        Command command = job.command();
-        NamedElements named = command.elements();
-        return job.isRead()
-                && KeyPositions.hasKeys(command)
-                && (!Plan.hasOneKey(command)
-                        || command.has(CommandFlag.WALKS)
-                        || command.has(CommandFlag.PICKS)
-                        || (named != null && named.count(job.request()) > 1));
     }
 
     /** What is left of {@link #attemptExclusive} for most writes of an event loop: small enough to be inlined. */
@@ -290,7 +252,7 @@ final class Runner implements StepRunner {
                 scripts.beginJob(job);
             }
             if (writes) {
-                execution.admit(command.has(CommandFlag.READS_FIRST) && !isListenedTo());
+                execution.admit(needsNoStaging(command));
             }
             stage(job, transaction);
             if (followers != Followers.NONE) {

@@ -2,6 +2,7 @@ package io.ringtail.server.command.admin;
 
 import static io.ringtail.server.command.CommandFlag.ADMIN;
 import static io.ringtail.server.command.CommandFlag.ALLOW_BUSY;
+import static io.ringtail.server.command.CommandFlag.COUNTS_COPIES;
 import static io.ringtail.server.command.CommandFlag.FAST;
 import static io.ringtail.server.command.CommandFlag.LOADING;
 import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
@@ -66,9 +67,10 @@ final class ServerCommands {
                 .flags(ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
                 .docs(GROUP, "1.0.0", "O(1)", "Stops the server.", "[NOSAVE|SAVE] [NOW] [FORCE] [ABORT]");
         table.add("wait", 3, ServerCommands::waitForReplicas)
+                .flags(COUNTS_COPIES)
                 .docs("generic", "3.0.0", "O(1)", "Waits until so many other nodes have what this connection has written, and says how many do.", "numreplicas timeout");
         table.add("waitaof", 4, ServerCommands::waitForLog)
-                .flags(NOSCRIPT)
+                .flags(NOSCRIPT, COUNTS_COPIES)
                 .docs("generic", "7.2.0", "O(1)", "Has what this connection has written synced, here and on other nodes, and says by how many.",
                         "numlocal numreplicas timeout");
         table.add("role", 1, ServerCommands::role)

@@ -1,0 +1,48 @@
+package io.ringtail.server.job.dispatch;
+
+import io.ringtail.cluster.execution.Execution;
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.server.job.BusySlots;
+import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
+import io.ringtail.server.job.JobState.Blocked;
+import io.ringtail.server.job.JobState.ForOwner;
+import io.ringtail.server.job.JobState.Wait;
+import io.ringtail.server.job.transaction.SplitTransaction;
+
+/** In a cluster an event loop finds a job's place. A worker only reads, and waits for the replicas itself. */
+record ClusterDriver(Execution execution, LocalRuns local, JobPlacement placement, JobRoutes routes, BusySlots busySlots) implements JobDriver {
+    @Override
+    public JobState queueAt(Job job, int slot) {
+        JobState state = placement.queueAt(job, slot, false);
+        if (state instanceof ForOwner) {
+            local.announce(job);
+        }
+        return state;
+    }
+
+    @Override
+    public JobState run(Job job, ReplyWriter reply) {
+        if (!job.isAnnounced()
+                && isReadOfBusySlot(job)
+                && placement.queueAt(job, LocalRuns.firstSlot(job), true) instanceof ForOwner leaving) {
+            local.announce(job);
+            return leaving;
+        }
+        local.announce(job);
+        if (SplitTransaction.isNeeded(job)) {
+            return local.split(job, reply);
+        }
+        if (LocalRuns.mayWait(job)) {
+            return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;
+        }
+        return execution.mayBlock() ? local.runHere(job, job.origin(), reply) : placement.run(job, reply, Followers.NONE);
+    }
+
+    private boolean isReadOfBusySlot(Job job) {
+        return !busySlots.isEmpty()
+                && job.isRead()
+                && JobRoutes.isBriefRead(job.command())
+                && routes.isBusy(LocalRuns.firstSlot(job));
+    }
+}
