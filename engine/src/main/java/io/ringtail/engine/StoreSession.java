@@ -226,6 +226,12 @@ public final class StoreSession implements AutoCloseable {
         return lookup;
     }
 
+    /** @deprecated the name of {@link #getAndMark} in 0.3.0 */
+    @Deprecated
+    public Lookup getToChange(Key key, Record into, ValuePart part) throws IOException {
+        return getAndMark(key, into, part);
+    }
+
     /** {@link #get} of what may have been cleared since, and waits for the disk. */
     Lookup getUncleared(Key key, Record into, ValuePart part) throws IOException {
         return getUncleared(view(), key, into, part, true);

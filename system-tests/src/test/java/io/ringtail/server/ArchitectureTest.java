@@ -507,6 +507,8 @@ class ArchitectureTest {
         Map<String, Set<String>> uses = new HashMap<>();
         for (JavaClass type : CODE) {
             type.getDirectDependenciesFromSelf().stream()
+                    // Only programs of 0.3.0 call this method.
+                    .filter(dependency -> !dependency.getDescription().startsWith("Method <io.ringtail.lua.vm.Table.define("))
                     .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                     .filter(used -> used.getPackageName().equals(type.getPackageName()))
                     .forEach(used -> uses.computeIfAbsent(fileOf(type), _ -> new TreeSet<>()).add(fileOf(used)));

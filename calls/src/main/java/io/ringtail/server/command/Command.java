@@ -1,8 +1,10 @@
 package io.ringtail.server.command;
 
 import io.ringtail.engine.record.CollectionType;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,6 +216,12 @@ public final class Command {
 
     public CommandHandler handler() {
         return handler;
+    }
+
+    public Set<CommandFlag> flags() {
+        Set<CommandFlag> flags = EnumSet.allOf(CommandFlag.class);
+        flags.removeIf(flag -> !has(flag));
+        return flags;
     }
 
     public boolean has(CommandFlag flag) {

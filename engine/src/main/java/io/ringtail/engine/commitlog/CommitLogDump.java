@@ -45,6 +45,19 @@ public final class CommitLogDump {
         }
     }
 
+    /** Prints one segment, by its file. */
+    public static void dumpSegment(FileSystem fileSystem, Path file, boolean entries, Appendable out)
+            throws IOException {
+        Long id = LogFormat.segmentId(file);
+        if (id == null) {
+            throw new IllegalArgumentException(file + " has no name of a commit log segment");
+        }
+        CommitLogDump dump = new CommitLogDump(fileSystem, out, entries);
+        try (Differences _ = dump.differences) {
+            dump.segment(file, id);
+        }
+    }
+
     private void baseMissing(Key key) throws IOException {
         line("    the base of a difference of db %d key %s is not among these frames", key.database(), printable(key));
     }

@@ -28,6 +28,12 @@ public interface CommitLogListener {
     /** The write that had failed is done, and there is room for others. */
     default void writableAgain() {}
 
+    /** A segment is whole and durable and has its footer. */
+    default void segmentSealed(Path file) {}
+
+    /** A released segment is gone. */
+    default void segmentDeleted(Path file) {}
+
     /** Making the next segment ahead of time failed, which is no failure yet. */
     default void segmentNotCreated(IOException cause) {}
 

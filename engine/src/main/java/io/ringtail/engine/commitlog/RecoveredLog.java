@@ -16,6 +16,7 @@ final class RecoveredLog {
     /** Position at which the last frame ended; everything before it is durable. */
     long end;
 
+    long frameCount;
     long entryCount;
     long cutBytes;
 }

@@ -179,6 +179,7 @@ final class Recovery {
             }
             if (reader.position() >= replayFrom) {
                 target.frame(reader.position());
+                found.frameCount++;
                 found.entryCount += reader.replay(target);
             }
             readBytes += reader.frameSize();
@@ -294,6 +295,7 @@ final class Recovery {
             Segment segment = entry.getValue();
             if (!segment.sealed()) {
                 entry.setValue(seal(entry.getKey(), segment));
+                log.listener().segmentSealed(segment.path());
             }
         }
         log.files().syncDirectory(log.directory());

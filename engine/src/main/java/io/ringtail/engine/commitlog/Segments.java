@@ -51,16 +51,7 @@ final class Segments {
 
     private boolean syncing;
 
-    // Statistics, guarded by stateLock.
-    private long entryCount;
-    /** Also read without the lock. */
-    private volatile long byteCount;
-
-    private long failedAppendCount;
-    private long syncCount;
-    private long lastSyncNanos;
-    private final long replayedEntries;
-    private final long cutBytes;
+    private final LogCounters counters;
 
     private volatile boolean stopping;
 
@@ -74,8 +65,7 @@ final class Segments {
         lastId = found.lastId;
         appended = found.end;
         synced = found.end;
-        replayedEntries = found.entryCount;
-        cutBytes = found.cutBytes;
+        counters = new LogCounters(found);
         lastSyncStartNanos = nowNanos() - log.options().syncInterval().toNanos();
     }
 
@@ -100,8 +90,7 @@ final class Segments {
         writing.reset();
         long now = nowNanos();
         synchronized (stateLock) {
-            entryCount += entries;
-            byteCount += segment.end() - before;
+            counters.appended(entries, segment.end() - before);
             if (!unsynced) {
                 unsynced = true;
                 unsyncedSinceNanos = now;
@@ -242,6 +231,7 @@ final class Segments {
             preparationFailure = null;
         } catch (IOException e) {
             preparationFailure = e;
+            counters.failed(e);
             throw e;
         } finally {
             createLock.unlock();
@@ -261,16 +251,19 @@ final class Segments {
     /** Seals full segments and, if {@code currentToo}, syncs the current one; tells of the outcome. */
     void sync(boolean currentToo) {
         boolean advanced = false;
+        List<Path> sealedNow = new ArrayList<>();
         IOException problem = null;
         syncLock.lock();
         try {
-            advanced = failure == null && syncLocked(currentToo);
+            advanced = failure == null && syncLocked(currentToo, sealedNow);
         } catch (IOException e) {
             problem = e;
             failure = e;
+            counters.failed(e);
         } finally {
             syncLock.unlock();
         }
+        sealedNow.forEach(log.listener()::segmentSealed);
         if (problem != null) {
             log.listener().failed(problem);
         } else if (advanced) {
@@ -278,7 +271,7 @@ final class Segments {
         }
     }
 
-    private boolean syncLocked(boolean currentToo) throws IOException {
+    private boolean syncLocked(boolean currentToo, List<Path> sealedNow) throws IOException {
         List<SegmentWriter> toSeal;
         SegmentWriter toSync;
         long target;
@@ -309,11 +302,11 @@ final class Segments {
         }
         long tookNanos = nowNanos() - startNanos;
         synchronized (stateLock) {
-            syncCount++;
-            lastSyncNanos = tookNanos;
+            counters.synced(tookNanos);
             for (SegmentWriter segment : toSeal) {
                 full.remove(segment);
                 sealed.put(segment.id(), segment.sealed());
+                sealedNow.add(segment.path());
             }
             if (toSync != null) {
                 syncing = false;
@@ -387,8 +380,7 @@ final class Segments {
 
     CommitLogStatistics statistics() {
         synchronized (stateLock) {
-            return new CommitLogStatistics(
-                    entryCount, byteCount, failedAppendCount, syncCount, lastSyncNanos, replayedEntries, cutBytes);
+            return counters.statistics();
         }
     }
 
@@ -408,13 +400,14 @@ final class Segments {
                 putBack(released.subList(i, released.size()));
                 throw e;
             }
+            log.listener().segmentDeleted(file);
         }
     }
 
     /** Counts an append that has failed. Writes are refused until one succeeds. */
     void appendFailed(IOException cause) {
         synchronized (stateLock) {
-            failedAppendCount++;
+            counters.appendFailed(cause);
         }
         if (failure == null) {
             writeFailure = cause;
@@ -454,7 +447,7 @@ final class Segments {
     }
 
     long appendedBytes() {
-        return byteCount;
+        return counters.bytes();
     }
 
     long lastSyncStartNanos() {

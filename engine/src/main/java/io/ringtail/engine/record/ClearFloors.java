@@ -39,6 +39,15 @@ public final class ClearFloors {
         return new ClearFloors(raised);
     }
 
+    /** The greater of both, database by database. */
+    public ClearFloors merge(ClearFloors other) {
+        ClearFloors merged = this;
+        for (int database = 0; database < other.floors.length; database++) {
+            merged = merged.raise(database, other.floors[database]);
+        }
+        return merged;
+    }
+
     /** Takes from a record what the floor of its database makes void: what its key holds, when it ends, or both. */
     public void apply(int database, Record record) {
         if (database < floors.length && floors[database] != 0) {

@@ -88,6 +88,12 @@ public final class Table extends HeapObject {
         }
     }
 
+    /** @deprecated for programs of 0.3.0; see {@link Builtins#define} */
+    @Deprecated
+    public Table define(String name, Builtin.Body body) {
+        return new Builtins(this).define(name, body).table();
+    }
+
     /** Makes the table read-only for good. */
     public Table freeze() {
         isFrozen = true;

@@ -41,6 +41,12 @@ public interface BackupPlace extends Closeable {
 
     Catalog catalog() throws IOException;
 
+    /** @deprecated for programs of 0.3.0; see {@link #catalog} */
+    @Deprecated
+    default List<io.ringtail.server.backup.Backup> backups() throws IOException {
+        return catalog().readable().stream().map(io.ringtail.server.backup.Backup::new).toList();
+    }
+
     /** Throws if there is no backup, as in a place whose name is mistyped. */
     default Catalog requireCatalog() throws IOException {
         Catalog catalog = catalog();
