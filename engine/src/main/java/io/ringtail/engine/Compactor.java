@@ -1,7 +1,6 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.compaction.CompactionOptions;
-import io.ringtail.engine.compaction.CompactionPacer;
 import io.ringtail.engine.compaction.CompactionPicker;
 import io.ringtail.engine.compaction.CompactionResult;
 import io.ringtail.engine.compaction.CompactionRunner;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class Compactor {
     private final CompactionRunner tableWriter;
     private final TableInstaller installer;
     private final CompactionOptions compactionOptions;
-    private final CompactionPacer pacer;
+    private final AtomicBoolean isCancelled;
     private final MaintenanceThread thread;
     private final LongSupplier nanos;
     private final long memtableAgeNanos;
@@ -86,7 +86,7 @@ final class Compactor {
     private long agingSinceNanos;
     private boolean isAwaited;
 
-    Compactor(StoreContext context, TableWork shared, CompactionOptions compactionOptions, CompactionPacer pacer) {
+    Compactor(StoreContext context, TableWork shared, CompactionOptions compactionOptions, AtomicBoolean isCancelled) {
         this.context = context;
         this.memtables = context.memtables();
         this.admission = shared.admission();
@@ -94,7 +94,7 @@ final class Compactor {
         this.tableWriter = shared.writer();
         this.installer = shared.installer();
         this.compactionOptions = compactionOptions;
-        this.pacer = pacer;
+        this.isCancelled = isCancelled;
         this.voidMembers = new VoidMembers(compactionOptions, this::voidsInMemory);
         this.nanos = context.options().sources().nanos();
         this.reclaimPass = new ReclaimPass(tableWriter, nanos);
@@ -366,6 +366,6 @@ final class Compactor {
     }
 
     void stop() {
-        thread.stop(pacer::cancel);
+        thread.stop(() -> isCancelled.set(true));
     }
 }

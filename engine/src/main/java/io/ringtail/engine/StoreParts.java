@@ -3,7 +3,6 @@ package io.ringtail.engine;
 import io.ringtail.engine.changes.ChangeList;
 import io.ringtail.engine.commitlog.CommitLogStatistics;
 import io.ringtail.engine.compaction.CompactionOptions;
-import io.ringtail.engine.compaction.CompactionPacer;
 import io.ringtail.engine.compaction.CompactionRunner;
 import io.ringtail.engine.compaction.Shares;
 import io.ringtail.engine.io.DiskFullException;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Makes and wires the parts of a {@link Store}, starts them, and takes them apart again in the right order. It decides
@@ -101,20 +101,20 @@ final class StoreParts {
                 readAhead);
         installer = new TableInstaller(context, tableContext, residents, backups);
         CompactionOptions compactionOptions = compactionOptions(options);
-        CompactionPacer pacer = new CompactionPacer(CompactionPacer.UNLIMITED);
+        AtomicBoolean isCancelled = new AtomicBoolean();
         CompactionRunner tableWriter = new CompactionRunner(
                 options.fileSystem(),
                 directory.tables(),
                 directory.state().storeId(),
                 directory::newFileId,
                 compactionOptions,
-                pacer,
+                isCancelled,
                 new Shares(options.threads(), options.cores()));
         TableWork shared = new TableWork(admission, rest, tableWriter, installer);
         flusher = new Flusher(context, shared, residents);
         keeper = new ResidentKeeper(context, shared, residents);
         prefaulter = new Prefaulter(context);
-        compactor = new Compactor(context, shared, compactionOptions, pacer);
+        compactor = new Compactor(context, shared, compactionOptions, isCancelled);
         recovery = new StoreRecovery(context, writes, residents, admission, flusher);
 
         openTables(tableContext, asked.memtableBytes());

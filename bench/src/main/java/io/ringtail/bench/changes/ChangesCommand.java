@@ -99,9 +99,8 @@ public final class ChangesCommand extends Subcommand {
     private boolean verbose;
 
     private final TextTable table = new TextTable()
-            .row("while", "seconds", "answered", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms", "p99 ratio", "undisturbed %", "its p99", "its ratio", "refused", "lost", "wrong", "MB moved", "MB/s", "% of data");
+            .row("while", "seconds", "answered", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms", "p99 ratio", "refused", "lost", "wrong", "MB moved", "MB/s", "% of data");
     private double quietP99 = Double.NaN;
-    private double quietUndisturbedP99 = Double.NaN;
 
     @Override
     protected int run() throws IOException {
@@ -140,8 +139,7 @@ public final class ChangesCommand extends Subcommand {
         List<Integer> staying = all.subList(0, nodes - going);
         Doing quiet = () -> pause(TimeUnit.SECONDS.toNanos(quietSeconds));
         long wrong = 0;
-        try (DamonWatch machine = new DamonWatch(Path.of("/proc"));
-                PacedClients load = new PacedClients(dataset, clients, rate, staying, machine)) {
+        try (PacedClients load = new PacedClients(dataset, clients, rate, staying)) {
             calm(cluster, load);
             wrong += measure("nothing", load, dataset, null, quiet);
             int joined = nodes + 1;
@@ -198,10 +196,8 @@ public final class ChangesCommand extends Subcommand {
         felt.add(load.take());
         sent.tryToLook();
         double p99 = felt.latencies.getValueAtPercentile(99) / 1e6;
-        double undisturbedP99 = felt.undisturbed.getValueAtPercentile(99) / 1e6;
         if (Double.isNaN(quietP99)) {
             quietP99 = p99;
-            quietUndisturbedP99 = undisturbedP99;
         }
         double megabytes = asked == null ? Double.NaN : sent.bytes() / MEGABYTE;
         Object[] row = {
@@ -214,9 +210,6 @@ public final class ChangesCommand extends Subcommand {
             felt.latencies.getValueAtPercentile(99.9) / 1e6,
             felt.latencies.getMaxValue() / 1e6,
             p99 / quietP99,
-            100.0 * felt.undisturbed.getTotalCount() / felt.latencies.getTotalCount(),
-            undisturbedP99,
-            undisturbedP99 / quietUndisturbedP99,
             felt.refused,
             felt.lost,
             felt.wrong,

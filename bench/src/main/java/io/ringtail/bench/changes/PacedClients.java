@@ -28,7 +28,6 @@ final class PacedClients implements AutoCloseable {
     private final Dataset dataset;
     private final long periodNanos;
     private final List<Integer> ports;
-    private final DamonWatch machine;
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofPlatform().daemon().name("client-", 0).factory());
     /** Guarded by {@code this}. */
@@ -38,8 +37,6 @@ final class PacedClients implements AutoCloseable {
     static final class Felt {
         /** In nanoseconds, of commands that were answered. */
         final Histogram latencies = new Histogram(LATENCY_LIMIT_NANOS, 3);
-        /** Of those among them that {@link DamonWatch} did not see disturbed by the machine. */
-        final Histogram undisturbed = new Histogram(LATENCY_LIMIT_NANOS, 3);
         /** Error replies. */
         long refused;
         /** Connections that ended or did not answer for 10 s, with a command unanswered. */
@@ -55,7 +52,6 @@ final class PacedClients implements AutoCloseable {
                 lastError = later.lastError;
             }
             latencies.add(later.latencies);
-            undisturbed.add(later.undisturbed);
             refused += later.refused;
             lost += later.lost;
             wrong += later.wrong;
@@ -67,10 +63,8 @@ final class PacedClients implements AutoCloseable {
      *
      * @param perSecond commands of all clients together
      * @param ports of the nodes that clients connect to in turns
-     * @param machine closed by who made it
      */
-    PacedClients(Dataset dataset, int count, int perSecond, List<Integer> ports, DamonWatch machine) {
-        this.machine = machine;
+    PacedClients(Dataset dataset, int count, int perSecond, List<Integer> ports) {
         this.dataset = dataset;
         this.periodNanos = TimeUnit.SECONDS.toNanos(count) / perSecond;
         this.ports = List.copyOf(ports);
@@ -86,11 +80,8 @@ final class PacedClients implements AutoCloseable {
         return taken;
     }
 
-    private synchronized void answered(long nanos, boolean disturbed, boolean right) {
+    private synchronized void answered(long nanos, boolean right) {
         felt.latencies.recordValue(Math.clamp(nanos, 0, LATENCY_LIMIT_NANOS));
-        if (!disturbed) {
-            felt.undisturbed.recordValue(Math.clamp(nanos, 0, LATENCY_LIMIT_NANOS));
-        }
         if (!right) {
             felt.wrong++;
             felt.lastError = "a GET was answered with what was never written there";
@@ -150,17 +141,15 @@ final class PacedClients implements AutoCloseable {
         }
 
         private void command(RemoteServer server) throws IOException {
-            boolean disturbed = machine.hasRunSince(dueNanos - DamonWatch.AFTERMATH_NANOS);
             int key = random.nextInt(dataset.keys());
             writes = !writes;
             server.send(dataset.request(key, writes));
             Reply reply = server.receive();
             long nanos = System.nanoTime() - dueNanos;
-            disturbed |= nanos < DamonWatch.AFTERMATH_NANOS && machine.hasRunSince(dueNanos);
             if (reply instanceof Reply.Failure error) {
                 refused(error.text());
             } else {
-                answered(nanos, disturbed, dataset.isRight(key, writes, reply));
+                answered(nanos, dataset.isRight(key, writes, reply));
             }
         }
     }

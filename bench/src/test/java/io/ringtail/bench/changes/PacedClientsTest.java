@@ -5,26 +5,23 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringtail.bench.load.ServerUnderTest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class PacedClientsTest {
     private final Dataset dataset = new Dataset(500, 64);
 
     @Test
-    void clientsTellRightAnswersFromWrongOnesAndFromLostConnections(@TempDir Path noProcesses) throws IOException {
-        try (ServerUnderTest server = ServerUnderTest.ringtail(-1, 64, List.of());
-                DamonWatch machine = new DamonWatch(noProcesses)) {
+    void clientsTellRightAnswersFromWrongOnesAndFromLostConnections() throws IOException {
+        try (ServerUnderTest server = ServerUnderTest.ringtail(-1, 64, List.of())) {
             List<Integer> ports = List.of(server.port(), server.port());
             assertThat(dataset.sendAll(ports, false)).isEqualTo(500);
             assertThat(dataset.sendAll(ports, true)).isZero();
             assertThat(dataset.sendAll(ports, false)).isZero();
 
-            try (PacedClients clients = new PacedClients(dataset, 2, 200, ports, machine)) {
+            try (PacedClients clients = new PacedClients(dataset, 2, 200, ports)) {
                 PacedClients.Felt quiet = feel(clients, felt -> felt.latencies.getTotalCount() > 20);
                 assertThat(quiet.lastError).isEmpty();
                 server.request("FLUSHALL");

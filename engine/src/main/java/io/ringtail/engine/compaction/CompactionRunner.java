@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * use with disjoint tasks.
  */
 public final class CompactionRunner {
-    /** Bytes of keys and records between two questions to the pacer. */
-    private static final int PACE_BYTES = 64 << 10;
     /** What an entry takes beside its key and record, at most, in a block and the index. */
     private static final int ENTRY_OVERHEAD_BYTES = 48;
 
@@ -44,7 +42,7 @@ public final class CompactionRunner {
     private final long storeId;
     private final LongSupplier fileIds;
     private final CompactionOptions options;
-    private final CompactionPacer pacer;
+    private final AtomicBoolean isCancelled;
     private final Shares shares;
 
     /**
@@ -57,7 +55,7 @@ public final class CompactionRunner {
             long storeId,
             LongSupplier fileIds,
             CompactionOptions options,
-            CompactionPacer pacer,
+            AtomicBoolean isCancelled,
             Shares shares)
             throws IOException {
         options.tables().compression().prepare(directory);
@@ -66,7 +64,7 @@ public final class CompactionRunner {
         this.storeId = storeId;
         this.fileIds = fileIds;
         this.options = options;
-        this.pacer = pacer;
+        this.isCancelled = isCancelled;
         this.shares = shares;
     }
 
@@ -76,7 +74,7 @@ public final class CompactionRunner {
      * @param inputs the task's tables; the caller keeps them open
      * @param outside all other live tables, taken after the horizon; the caller keeps them open
      * @param discarded ranges of which nothing is to be left
-     * @return empty when the pacer was cancelled
+     * @return empty when it was cancelled
      */
     public Optional<CompactionResult> run(
             CompactionTask task, List<Sstable> inputs, List<Sstable> outside, Horizon horizon, TokenRanges discarded)
@@ -103,7 +101,7 @@ public final class CompactionRunner {
 
     /**
      * The share of a table, by bytes before compression, that {@link CompactionTask.Kind#RECLAIM} would keep. Reads the
-     * whole table and writes nothing. 1 when the pacer was cancelled.
+     * whole table and writes nothing. 1 when it was cancelled.
      */
     public double keptShare(Sstable table, List<Sstable> outside, Horizon horizon) throws IOException {
         long[] keptBytes = {0};
@@ -126,7 +124,7 @@ public final class CompactionRunner {
         void add(Key key, Record record) throws IOException;
     }
 
-    /** Returns the bytes of keys and records that the merged inputs have; -1 when the pacer was cancelled. */
+    /** Returns the bytes of keys and records that the merged inputs have; -1 when it was cancelled. */
     private long walk(List<Sstable> inputs, Shares.Range range, Purge purge, Shadows shadows, Sink kept)
             throws IOException {
         List<RecordCursor> cursors = new ArrayList<>();
@@ -163,8 +161,8 @@ public final class CompactionRunner {
     }
 
     /**
-     * Writes what a memtable has to as many tables as it takes, and leaves out what is of no use already. Not paced: a
-     * flush is what writers wait for.
+     * Writes what a memtable has to as many tables as it takes, and leaves out what is of no use already. It is never
+     * cancelled, because writers wait for a flush.
      *
      * @param tables all live tables; the caller keeps them open
      * @param horizon with the smallest time in all memtables but this one
@@ -203,19 +201,14 @@ public final class CompactionRunner {
     }
 
     private long copy(MergingCursor merged, Purge purge, Shadows shadows, Sink outputs) throws IOException {
-        long paced = 0;
-        long unpaced = 0;
+        long bytes = 0;
         Courtesy courtesy = ThreadNice.courtesy();
         while (merged.next()) {
             Key key = merged.key();
             courtesy.worked(key.size() + merged.record().size());
-            unpaced += key.size() + merged.record().size();
-            if (unpaced >= PACE_BYTES) {
-                if (!pacer.pace(unpaced)) {
-                    return -1;
-                }
-                paced += unpaced;
-                unpaced = 0;
+            bytes += key.size() + merged.record().size();
+            if (isCancelled.get()) {
+                return -1;
             }
             Record visible = shadows.apply(key, merged.record());
             if (visible == null) {
@@ -229,7 +222,7 @@ public final class CompactionRunner {
                 outputs.add(key, record);
             }
         }
-        return pacer.pace(unpaced) ? paced + unpaced : -1;
+        return isCancelled.get() ? -1 : bytes;
     }
 
     private SlicePlan planOf(List<Sstable> inputs, Shares.Range range) {

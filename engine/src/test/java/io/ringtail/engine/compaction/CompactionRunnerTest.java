@@ -3,8 +3,8 @@ package io.ringtail.engine.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringtail.engine.io.SimulatedFileSystem.Operation;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.io.SimulatedFileSystem.Operation;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -117,7 +117,7 @@ class CompactionRunnerTest {
         Sstable whole = flush();
         long[] nextFileId = {100};
         CompactionRunner runner =
-                new CompactionRunner(files, DIRECTORY, 1, () -> nextFileId[0]++, OPTIONS, tables.pacer, Shares.NONE);
+                new CompactionRunner(files, DIRECTORY, 1, () -> nextFileId[0]++, OPTIONS, tables.isCancelled, Shares.NONE);
         try (RecordCursor source = whole.cursor()) {
             List<CompactionResult.Output> outputs = runner.flush(new CompactionRunner.Flushed() {
                 @Override
@@ -216,7 +216,7 @@ class CompactionRunnerTest {
             memtable.put(key("k" + i), new Record().setValue(1, 1, 0, new byte[100], 0, 100));
         }
         Sstable table = flush();
-        tables.pacer.cancel();
+        tables.isCancelled.set(true);
         Optional<CompactionResult> result = tables.run(all(), horizon(0));
         assertThat(result).isEmpty();
         assertThat(tables.tables).containsExactly(table);

@@ -21,12 +21,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Live tables as a store would keep them, for tests: flush, compact, read. */
 final class TableSet implements AutoCloseable {
     final List<Sstable> tables = new ArrayList<>();
     final SstableContext context;
-    final CompactionPacer pacer = new CompactionPacer(CompactionPacer.UNLIMITED);
+    final AtomicBoolean isCancelled = new AtomicBoolean();
     long bytesFlushed;
     long bytesCompacted;
     private final Path directory;
@@ -71,7 +72,7 @@ final class TableSet implements AutoCloseable {
             (task.inputIds().contains(table.fileId()) ? inputs : outside).add(table);
         }
         CompactionRunner runner =
-                new CompactionRunner(context.files(), directory, 1, () -> nextFileId++, options, pacer, Shares.NONE);
+                new CompactionRunner(context.files(), directory, 1, () -> nextFileId++, options, isCancelled, Shares.NONE);
         Optional<CompactionResult> result = runner.run(task, inputs, outside, horizon, TokenRanges.NONE);
         if (result.isPresent()) {
             bytesCompacted += result.get().bytesWritten();

@@ -1,5 +1,0 @@
-/** Tests of the settings. */
-@NullMarked
-package io.ringtail.server.config;
-
-import org.jspecify.annotations.NullMarked;
