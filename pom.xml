@@ -131,9 +131,11 @@
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-search</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-settings</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-calls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-types</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-indexing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-feed</artifactId><version>${project.version}</version></dependency>

@@ -13,5 +13,13 @@
   <description>The commands on keys, strings, hashes, sets, lists, sorted sets and streams.</description>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-types</artifactId></dependency>
+    <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- The tests of the modules above use the fixtures of this one. -->
+      <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>fixtures</id><phase>package</phase></execution></executions></plugin>
+    </plugins>
+  </build>
 </project>

@@ -14,5 +14,6 @@
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

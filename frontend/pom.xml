@@ -16,5 +16,12 @@
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-lua</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- The tests of the modules above use the fixtures of this one. -->
+      <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>fixtures</id><phase>package</phase></execution></executions></plugin>
+    </plugins>
+  </build>
 </project>

@@ -26,6 +26,9 @@
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

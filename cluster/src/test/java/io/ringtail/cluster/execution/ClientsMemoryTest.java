@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,8 +24,8 @@ class ClientsMemoryTest {
     private static final int MANY = 200_000;
     private static final int LARGE_BYTES = 3 << 20;
 
-    private final QuorumWorld world = new QuorumWorld(3);
-    private final Execution execution = world.node(1).execution;
+    private final QuorumWorld world = ExecutionLayer.world(3);
+    private final Execution execution = executionOf(world.node(1));
     /** That of all worlds, which has no bound to speak of: most of it is taken here, and given back. */
     private final MemoryBudget memory = world.node(1).quorums.memory();
     private final ClientState client = new ClientState();

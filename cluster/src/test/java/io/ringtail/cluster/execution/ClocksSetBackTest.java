@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,7 @@ class ClocksSetBackTest {
     private static final byte[] OLD = {'o'};
     private static final byte[] NEW = {'n'};
 
-    private final QuorumWorld world = new QuorumWorld(3);
+    private final QuorumWorld world = ExecutionLayer.world(3);
     private final Key set = key("set");
     private final ClientState client = new ClientState();
 
@@ -43,18 +44,18 @@ class ClocksSetBackTest {
     /** Runs a change under the lock of a slot, when its keys have been read. */
     private void change(QuorumWorld.Node node, Runnable change, Key... keys) {
         node.beginTurn();
-        node.execution.begin(client);
-        if (!node.execution.fetcher().fetch(client, keys, keys.length, keys[0].slot(), () -> {})) {
+        executionOf(node).begin(client);
+        if (!executionOf(node).fetcher().fetch(client, keys, keys.length, keys[0].slot(), () -> {})) {
             world.pass(50);
         }
         node.beginTurn();
-        node.execution.enter(Stripes.ALL);
+        executionOf(node).enter(Stripes.ALL);
         try {
             change.run();
-            node.execution.commit();
+            executionOf(node).commit();
         } finally {
-            node.execution.exit();
-            node.execution.fetcher().release(client);
+            executionOf(node).exit();
+            executionOf(node).fetcher().release(client);
         }
         world.pass(50);
     }
@@ -62,22 +63,22 @@ class ClocksSetBackTest {
     private void add(QuorumWorld.Node node, String name) {
         Key[] members = {member(name)};
         change(node, () -> {
-            boolean begins = !node.execution.view().readRecord(set, new Record());
-            node.execution.elements().change(set, null, SetChanges.of(true, members), begins);
+            boolean begins = !executionOf(node).view().readRecord(set, new Record());
+            executionOf(node).elements().change(set, null, SetChanges.of(true, members), begins);
         }, set, members[0]);
     }
 
     private void write(QuorumWorld.Node node, byte[] value) {
-        change(node, () -> node.execution.view().write(key("string"), value, 0, 1, 0), key("string"));
+        change(node, () -> executionOf(node).view().write(key("string"), value, 0, 1, 0), key("string"));
     }
 
     private void clear(QuorumWorld.Node node) {
         node.beginTurn();
-        node.execution.begin(client);
-        node.execution.enter(Stripes.ALL);
-        node.execution.view().clearDatabase(0);
-        node.execution.commit();
-        node.execution.exit();
+        executionOf(node).begin(client);
+        executionOf(node).enter(Stripes.ALL);
+        executionOf(node).view().clearDatabase(0);
+        executionOf(node).commit();
+        executionOf(node).exit();
         world.pass(50);
     }
 
@@ -99,7 +100,7 @@ class ClocksSetBackTest {
         add(world.node(1), "b");
         write(world.node(2), NEW);
         assertHeld("b", NEW);
-        change(world.node(3), () -> world.node(3).execution.view().delete(set, null), set);
+        change(world.node(3), () -> executionOf(world.node(3)).view().delete(set, null), set);
         assertThat(world.node(1).held(set).isLive(world.millis())).isFalse();
     }
 

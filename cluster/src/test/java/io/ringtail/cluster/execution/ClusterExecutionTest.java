@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,8 +30,8 @@ import org.junit.jupiter.api.Test;
 
 /** What commands of a cluster's clients read, write, lock and wait for, over an in-memory network. */
 class ClusterExecutionTest {
-    private final QuorumWorld world = new QuorumWorld(3);
-    private final Execution execution = world.node(1).execution;
+    private final QuorumWorld world = ExecutionLayer.world(3);
+    private final Execution execution = executionOf(world.node(1));
     private final ClientState client = new ClientState();
     private final List<String> resumed = new ArrayList<>();
 
@@ -176,7 +177,7 @@ class ClusterExecutionTest {
         execution.fetcher().release(second);
         world.pass(20);
         assertThat(resumed).containsExactly("first", "second");
-        assertThat(world.node(1).locks.heldCount()).isZero();
+        assertThat(world.node(1).layer.heldLocks()).isZero();
     }
 
     /** What a command that counts does once it has its slot and what is there; what it has written. */
@@ -301,7 +302,7 @@ class ClusterExecutionTest {
     void whoIsGoneWhileItsRecordsAreFetchedLetsGoOfTheSlot() {
         assertThat(fetch(client, "a", key("a").slot(), "first")).isFalse();
         execution.abandon(client);
-        assertThat(world.node(1).locks.heldCount()).isZero();
+        assertThat(world.node(1).layer.heldLocks()).isZero();
         world.pass(20);
         assertThat(resumed).isEmpty();
     }
@@ -414,18 +415,18 @@ class ClusterExecutionTest {
         carryOutAt2();
         assertThat(await(client, 2, -1)).as("what the answer promises").isEqualTo("1");
         assertThat(await(client, 2, 0)).isEqualTo("waits");
-        world.node(1).asked.remove("2 copies").accept(new Answer(false, 2, false, members(2, 3)));
+        ExecutionLayer.askedBy(world.node(1)).remove("2 copies").accept(new Answer(false, 2, false, members(2, 3)));
         world.pass(1);
         assertThat(resumed).hasSize(1);
         assertThat(await(client, 2, 0)).isEqualTo("waits");
         world.pass(150);
-        world.node(1).asked.remove("2 copies").accept(new Answer(false, 3, true, members(1, 2, 3)));
+        ExecutionLayer.askedBy(world.node(1)).remove("2 copies").accept(new Answer(false, 3, true, members(1, 2, 3)));
         world.pass(1);
         assertThat(resumed).hasSize(2);
         assertThat(await(client, 2, 0)).isEqualTo("2");
         carryOutAt2();
         assertThat(await(client, 1, 0)).as("asked anew").isEqualTo("waits");
-        world.node(1).asked.remove("2 copies").accept(null);
+        ExecutionLayer.askedBy(world.node(1)).remove("2 copies").accept(null);
         world.pass(1);
         assertThat(await(client, 1, 0)).as("what the answer promises").isEqualTo("1");
     }
@@ -443,7 +444,7 @@ class ClusterExecutionTest {
     }
 
     private void syncs(int member, boolean synced) {
-        world.node(1).asked.remove(member + " sync").accept(new Answer(synced, 0, false, members()));
+        ExecutionLayer.askedBy(world.node(1)).remove(member + " sync").accept(new Answer(synced, 0, false, members()));
     }
 
     @Test
@@ -451,7 +452,7 @@ class ClusterExecutionTest {
         set(client, "a");
         world.pass(10);
         assertThat(awaitSynced(client, true, 2, 1000)).isEqualTo("waits");
-        assertThat(world.node(1).asked).containsOnlyKeys("1 sync", "2 sync", "3 sync");
+        assertThat(ExecutionLayer.askedBy(world.node(1))).containsOnlyKeys("1 sync", "2 sync", "3 sync");
         syncs(1, true);
         syncs(2, true);
         assertThat(awaitSynced(client, true, 2, 1000)).isEqualTo("waits");
@@ -460,7 +461,7 @@ class ClusterExecutionTest {
         assertThat(awaitSynced(client, true, 2, 1000)).isEqualTo("waits");
         world.pass(1_000);
         assertThat(awaitSynced(client, true, 2, 1000)).isEqualTo("here and 1");
-        world.node(1).asked.clear();
+        ExecutionLayer.askedBy(world.node(1)).clear();
         assertThat(awaitSynced(client, true, 2, 0)).isEqualTo("waits");
         for (int member = 1; member <= 3; member++) {
             syncs(member, true);
@@ -475,7 +476,7 @@ class ClusterExecutionTest {
         set(client, "a");
         world.pass(10);
         assertThat(awaitSynced(client, true, 1, 0)).isEqualTo("waits");
-        assertThat(world.node(1).asked).containsOnlyKeys("1 sync", "2 sync");
+        assertThat(ExecutionLayer.askedBy(world.node(1))).containsOnlyKeys("1 sync", "2 sync");
         syncs(1, true);
         syncs(2, true);
         world.pass(1);
@@ -505,7 +506,7 @@ class ClusterExecutionTest {
         assertThat(knownSynced()).as("logged, not synced").isEqualTo("not here, 0");
         world.node(1).store.awaitDurable();
         assertThat(knownSynced()).isEqualTo("here and 0");
-        assertThat(world.node(1).asked).isEmpty();
+        assertThat(ExecutionLayer.askedBy(world.node(1))).isEmpty();
         assertThat(awaitSynced(client, true, 2, 0)).isEqualTo("waits");
         for (int member = 1; member <= 3; member++) {
             syncs(member, true);
@@ -555,7 +556,7 @@ class ClusterExecutionTest {
         world.pass(1);
         assertThat(awaitSynced(client, true, 2, 0)).isEqualTo("waits");
         world.pass(100);
-        assertThat(world.node(1).asked).containsOnlyKeys("1 sync", "2 sync", "3 sync");
+        assertThat(ExecutionLayer.askedBy(world.node(1))).containsOnlyKeys("1 sync", "2 sync", "3 sync");
         for (int member = 1; member <= 3; member++) {
             syncs(member, true);
         }

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.collection.CollectionWriter;
@@ -33,7 +34,7 @@ class GrowthTest {
     private static final Keyspace SLOPPY =
             new Keyspace("", Replication.of(3), ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true);
 
-    private final QuorumWorld world = new QuorumWorld(3, SLOPPY);
+    private final QuorumWorld world = ExecutionLayer.world(3, SLOPPY);
     private final Key key = QuorumWorld.key("hash");
     private final Map<String, Long> expected = new TreeMap<>();
 
@@ -44,7 +45,7 @@ class GrowthTest {
 
     /** Runs a command as the server does: again, until it has all that it needs. */
     private void run(int id, Consumer<OpenCollection> command) {
-        Execution execution = world.node(id).execution;
+        Execution execution = executionOf(world.node(id));
         ClientState client = new ClientState();
         client.intent.declare(true, false);
         world.node(id).beginTurn();

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,7 +40,7 @@ class PatchedValuesPropertyTest {
 
     private static int run(int seed) {
         Random random = new Random(seed);
-        QuorumWorld world = new QuorumWorld(3);
+        QuorumWorld world = ExecutionLayer.world(3);
         int patched = 0;
         for (QuorumWorld.Node node : world.nodes) {
             node.put(KEY, QuorumWorld.hlc(0), "x".repeat(SIZE));
@@ -70,7 +71,7 @@ class PatchedValuesPropertyTest {
     /** As {@code SETRANGE} would, somewhere in the value or at its end. */
     private static boolean change(QuorumWorld world, QuorumWorld.Node node, Random random) {
         ClientState client = new ClientState();
-        Execution execution = node.execution;
+        Execution execution = executionOf(node);
         boolean[] resumed = new boolean[1];
         begin(node, client);
         try {
@@ -106,7 +107,7 @@ class PatchedValuesPropertyTest {
 
     private static void begin(QuorumWorld.Node node, ClientState client) {
         node.beginTurn();
-        assertThat(node.execution.begin(client)).isTrue();
+        assertThat(executionOf(node).begin(client)).isTrue();
     }
 
     private static void check(QuorumWorld world, int seed, int step) {

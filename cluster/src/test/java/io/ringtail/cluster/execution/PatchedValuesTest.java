@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,8 +38,8 @@ class PatchedValuesTest {
     private static final int LARGE_SIZE = 300_000;
     private static final Key KEY = key("log");
 
-    private final QuorumWorld world = new QuorumWorld(3);
-    private final Execution execution = world.node(1).execution;
+    private final QuorumWorld world = ExecutionLayer.world(3);
+    private final Execution execution = executionOf(world.node(1));
     private final ClientState client = new ClientState();
     private String expected = "x".repeat(SIZE);
     private boolean resumed;

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,7 +34,7 @@ class ReplicatedSetsTest {
     private static final Keyspace SLOPPY =
             new Keyspace("", Replication.of(3), ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true);
 
-    private final QuorumWorld world = new QuorumWorld(5, SLOPPY);
+    private final QuorumWorld world = ExecutionLayer.world(5, SLOPPY);
     private final Key key = world.keyOf("k", 1, 2, 3);
     private final ClientState client = new ClientState();
     private boolean resumed;
@@ -51,14 +52,14 @@ class ReplicatedSetsTest {
     /** Locks the key's slot and reads the header and members. */
     private void begin(QuorumWorld.Node node, String... names) {
         node.beginTurn();
-        node.execution.begin(client);
+        executionOf(node).begin(client);
         client.intent.declare(true, false);
         Key[] keys = new Key[names.length + 1];
         keys[0] = key;
         for (int i = 0; i < names.length; i++) {
             keys[i + 1] = member(names[i]);
         }
-        if (!node.execution.fetcher().fetch(client, keys, keys.length, key.slot(), () -> resumed = true)) {
+        if (!executionOf(node).fetcher().fetch(client, keys, keys.length, key.slot(), () -> resumed = true)) {
             world.pass(50);
         }
     }
@@ -75,27 +76,27 @@ class ReplicatedSetsTest {
         for (int i = 0; i < names.length; i++) {
             keys[i] = member(names[i]);
         }
-        node.execution.enter(Stripes.ALL);
+        executionOf(node).enter(Stripes.ALL);
         try {
-            boolean begins = !node.execution.view().readRecord(key, new Record());
-            node.execution.elements().change(key, null, SetChanges.of(adds, keys), begins);
-            node.execution.commit();
+            boolean begins = !executionOf(node).view().readRecord(key, new Record());
+            executionOf(node).elements().change(key, null, SetChanges.of(adds, keys), begins);
+            executionOf(node).commit();
         } finally {
-            node.execution.exit();
-            node.execution.fetcher().release(client);
+            executionOf(node).exit();
+            executionOf(node).fetcher().release(client);
         }
     }
 
     private void delete(QuorumWorld.Node node) {
         begin(node);
         node.beginTurn();
-        node.execution.enter(Stripes.ALL);
+        executionOf(node).enter(Stripes.ALL);
         try {
-            node.execution.view().delete(key, null);
-            node.execution.commit();
+            executionOf(node).view().delete(key, null);
+            executionOf(node).commit();
         } finally {
-            node.execution.exit();
-            node.execution.fetcher().release(client);
+            executionOf(node).exit();
+            executionOf(node).fetcher().release(client);
         }
         world.pass(50);
     }
@@ -145,8 +146,8 @@ class ReplicatedSetsTest {
         QuorumWorld.Node node = world.node(1);
         change(node, true, "a", "b");
         node.beginTurn();
-        node.execution.begin(client);
-        assertThatThrownBy(() -> node.execution.view().delete(key, null)).isSameAs(Reroute.LOCK.restart());
+        executionOf(node).begin(client);
+        assertThatThrownBy(() -> executionOf(node).view().delete(key, null)).isSameAs(Reroute.LOCK.restart());
         // Somebody else adds one, of which this node hears when it has read already, and before it deletes.
         begin(node);
         Record header = new Record().copyOf(node.held(key));
@@ -154,11 +155,11 @@ class ReplicatedSetsTest {
         node.put(key, header.changeMembers(meanwhile, 77, Record.TYPE_SET, true, new Context().of(header), false, world.millis()));
         node.put(member("x"), new Record().addSibling(meanwhile, 77, new Context(), new byte[0], 0, 0, 0));
         node.beginTurn();
-        node.execution.enter(Stripes.ALL);
-        node.execution.view().delete(key, null);
-        node.execution.commit();
-        node.execution.exit();
-        node.execution.fetcher().release(client);
+        executionOf(node).enter(Stripes.ALL);
+        executionOf(node).view().delete(key, null);
+        executionOf(node).commit();
+        executionOf(node).exit();
+        executionOf(node).fetcher().release(client);
         world.pass(50);
         assertThat(held(1, "a", "b", "x")).containsExactly("x");
         assertThat(isThere(node.held(key), world.millis())).isTrue();
@@ -207,15 +208,15 @@ class ReplicatedSetsTest {
         QuorumWorld.Node node = world.node(2);
         begin(node);
         Record header = new Record();
-        assertThat(node.execution.view().readRecord(key, header)).isTrue();
-        assertThatThrownBy(() -> node.execution.elements().gather(key, header, 99, Integer.MAX_VALUE, true))
+        assertThat(executionOf(node).view().readRecord(key, header)).isTrue();
+        assertThatThrownBy(() -> executionOf(node).elements().gather(key, header, 99, Integer.MAX_VALUE, true))
                 .isSameAs(Reroute.FETCH.restart());
         assertThat(client.awaitsElements()).isTrue();
         resumed = false;
-        assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
+        assertThat(executionOf(node).fetcher().fetchMissing(client)).isFalse();
         world.pass(500);
         assertThat(resumed).isTrue();
-        List<String> gathered = node.execution.elements().gather(key, header, 12345, Integer.MAX_VALUE, true).stream()
+        List<String> gathered = executionOf(node).elements().gather(key, header, 12345, Integer.MAX_VALUE, true).stream()
                 .map(each -> new String(each, StandardCharsets.UTF_8))
                 .toList();
         TreeSet<String> expected = new TreeSet<>(List.of(names));
@@ -239,11 +240,11 @@ class ReplicatedSetsTest {
         assertThat(held(2, "a", "b")).containsExactly("a");
         QuorumWorld.Node node = world.node(2);
         begin(node, "a");
-        DataView view = node.execution.view();
+        DataView view = executionOf(node).view();
         runToItsEnd(node, () -> {
-            node.execution.elements().change(key, null, SetChanges.of(false, member("a")), false);
+            executionOf(node).elements().change(key, null, SetChanges.of(false, member("a")), false);
             assertThat(view.exists(key)).as("b is left").isTrue();
-            node.execution.elements().change(key, null, SetChanges.of(false, member("b")), false);
+            executionOf(node).elements().change(key, null, SetChanges.of(false, member("b")), false);
             assertThat(view.exists(key)).isFalse();
         });
     }
@@ -252,18 +253,18 @@ class ReplicatedSetsTest {
     private void runToItsEnd(QuorumWorld.Node node, Runnable command) {
         for (int attempts = 0; attempts < 5; attempts++) {
             node.beginTurn();
-            node.execution.enter(Stripes.ALL);
+            executionOf(node).enter(Stripes.ALL);
             try {
                 command.run();
-                node.execution.commit();
-                node.execution.fetcher().release(client);
+                executionOf(node).commit();
+                executionOf(node).fetcher().release(client);
                 return;
             } catch (Restart e) {
                 assertThat(e.cause()).isEqualTo(Reroute.FETCH);
             } finally {
-                node.execution.exit();
+                executionOf(node).exit();
             }
-            node.execution.fetcher().fetchMissing(client);
+            executionOf(node).fetcher().fetchMissing(client);
             world.pass(100);
         }
         throw new AssertionError("the command does not end");
@@ -275,11 +276,11 @@ class ReplicatedSetsTest {
         change(world.node(2), false, "a");
         QuorumWorld.Node node = world.node(3);
         begin(node);
-        assertThat(node.execution.view().readRecord(key, new Record())).isTrue();
-        assertThatThrownBy(() -> node.execution.view().exists(key)).isSameAs(Reroute.FETCH.restart());
-        assertThat(node.execution.fetcher().fetchMissing(client)).isFalse();
+        assertThat(executionOf(node).view().readRecord(key, new Record())).isTrue();
+        assertThatThrownBy(() -> executionOf(node).view().exists(key)).isSameAs(Reroute.FETCH.restart());
+        assertThat(executionOf(node).fetcher().fetchMissing(client)).isFalse();
         world.pass(100);
-        assertThat(node.execution.view().exists(key)).isFalse();
-        node.execution.fetcher().release(client);
+        assertThat(executionOf(node).view().exists(key)).isFalse();
+        executionOf(node).fetcher().release(client);
     }
 }

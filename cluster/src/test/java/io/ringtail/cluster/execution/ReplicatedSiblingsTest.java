@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,7 +34,7 @@ class ReplicatedSiblingsTest {
     private static final Keyspace SLOPPY = new Keyspace(
             "", Replication.of(3), ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true, ConflictPolicy.SIBLINGS);
 
-    private final QuorumWorld world = new QuorumWorld(5, SLOPPY);
+    private final QuorumWorld world = ExecutionLayer.world(5, SLOPPY);
     private final Key key = world.keyOf("k", 1, 2, 3);
     private final ClientState client = new ClientState();
 
@@ -65,8 +66,8 @@ class ReplicatedSiblingsTest {
     /** Locks the key's slot and reads the key. */
     private void begin(QuorumWorld.Node node) {
         node.beginTurn();
-        node.execution.begin(client);
-        if (node.execution.fetcher().fetch(client, new Key[] {key}, 1, key.slot(), () -> {})) {
+        executionOf(node).begin(client);
+        if (executionOf(node).fetcher().fetch(client, new Key[] {key}, 1, key.slot(), () -> {})) {
             return;
         }
         world.pass(50);
@@ -74,14 +75,14 @@ class ReplicatedSiblingsTest {
 
     private void write(QuorumWorld.Node node, String value, @Nullable Context seen) {
         node.beginTurn();
-        node.execution.begin(client);
-        node.execution.enter(Stripes.ALL);
+        executionOf(node).begin(client);
+        executionOf(node).enter(Stripes.ALL);
         try {
-            node.execution.view().write(key, bytes(value), 0, bytes(value).length, 0, seen);
-            node.execution.commit();
+            executionOf(node).view().write(key, bytes(value), 0, bytes(value).length, 0, seen);
+            executionOf(node).commit();
         } finally {
-            node.execution.exit();
-            node.execution.fetcher().release(client);
+            executionOf(node).exit();
+            executionOf(node).fetcher().release(client);
         }
     }
 
@@ -94,12 +95,12 @@ class ReplicatedSiblingsTest {
     void aWriteIsOfWhatHasBeenReadUnderTheLock() {
         QuorumWorld.Node node = world.node(1);
         node.beginTurn();
-        node.execution.begin(client);
-        node.execution.enter(Stripes.ALL);
-        assertThatThrownBy(() -> node.execution.view().write(key, bytes("v"), 0, 1, 0))
+        executionOf(node).begin(client);
+        executionOf(node).enter(Stripes.ALL);
+        assertThatThrownBy(() -> executionOf(node).view().write(key, bytes("v"), 0, 1, 0))
                 .isSameAs(Reroute.LOCK.restart());
-        node.execution.commit();
-        node.execution.exit();
+        executionOf(node).commit();
+        executionOf(node).exit();
         set(node, "one");
         world.pass(50);
         set(world.node(2), "two");
@@ -217,18 +218,18 @@ class ReplicatedSiblingsTest {
             QuorumWorld.Node two = world.node(2);
             begin(one);
             two.beginTurn();
-            two.execution.begin(other);
-            if (!two.execution.fetcher().fetch(other, new Key[] {key}, 1, key.slot(), () -> {})) {
+            executionOf(two).begin(other);
+            if (!executionOf(two).fetcher().fetch(other, new Key[] {key}, 1, key.slot(), () -> {})) {
                 world.pass(50);
             }
             write(one, "one " + i, null);
             two.beginTurn();
-            two.execution.begin(other);
-            two.execution.enter(Stripes.ALL);
-            two.execution.view().write(key, bytes("two " + i), 0, bytes("two " + i).length, 0);
-            two.execution.commit();
-            two.execution.exit();
-            two.execution.fetcher().release(other);
+            executionOf(two).begin(other);
+            executionOf(two).enter(Stripes.ALL);
+            executionOf(two).view().write(key, bytes("two " + i), 0, bytes("two " + i).length, 0);
+            executionOf(two).commit();
+            executionOf(two).exit();
+            executionOf(two).fetcher().release(other);
             world.pass(50);
             hold("one " + i, "two " + i);
         }

@@ -1,10 +1,12 @@
 package io.ringtail.cluster.fetch;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.execution.ExecutionLayer;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
@@ -20,8 +22,8 @@ import org.junit.jupiter.api.Test;
 class LeftValuesTest {
     private static final String VALUE = "x".repeat(100_000);
 
-    private final QuorumWorld world = new QuorumWorld(5);
-    private final Execution execution = world.node(1).execution;
+    private final QuorumWorld world = ExecutionLayer.world(5);
+    private final Execution execution = executionOf(world.node(1));
     private final ClientState client = new ClientState();
     private final Key first = world.keyOf("first", 2, 3, 4);
     private final Key second = world.keyOf("second", 3, 4, 5);

@@ -1,9 +1,11 @@
 package io.ringtail.cluster.fetch;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.execution.ExecutionLayer;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -27,24 +29,24 @@ class ReadAheadTest {
 
     @Test
     void aDatabaseThatIsClearedIsEmptyForTheCommandsBehind() {
-        try (QuorumWorld world = new QuorumWorld(3)) {
+        try (QuorumWorld world = ExecutionLayer.world(3)) {
             QuorumWorld.Node node = world.node(1);
             Key[] keys = {key("a")};
             for (QuorumWorld.Node each : world.nodes) {
                 each.put(keys[0], hlc(-1000), "v");
             }
-            assertThat(node.execution.begin(client)).isTrue();
-            assertThat(node.execution.fetcher().fetch(client, keys, 1, -1, () -> {}))
+            assertThat(executionOf(node).begin(client)).isTrue();
+            assertThat(executionOf(node).fetcher().fetch(client, keys, 1, -1, () -> {}))
                     .isFalse();
             world.pass(10);
             Record found = new Record();
-            assertThat(node.execution.view().read(keys[0], found)).isTrue();
+            assertThat(executionOf(node).view().read(keys[0], found)).isTrue();
             node.beginTurn();
-            node.execution.enter(Stripes.ALL);
-            node.execution.view().clearDatabase(0);
-            node.execution.commit();
-            node.execution.exit();
-            assertThat(node.execution.view().read(keys[0], found)).isFalse();
+            executionOf(node).enter(Stripes.ALL);
+            executionOf(node).view().clearDatabase(0);
+            executionOf(node).commit();
+            executionOf(node).exit();
+            assertThat(executionOf(node).view().read(keys[0], found)).isFalse();
             world.pass(10);
         }
     }

@@ -1,9 +1,11 @@
 package io.ringtail.cluster.quorum;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static io.ringtail.cluster.quorum.QuorumWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.execution.ExecutionLayer;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.quorum.QuorumWorld.Result;
 import io.ringtail.cluster.ring.Ring;
@@ -24,7 +26,7 @@ class DatacenterLevelsTest {
     private static final ConsistencyLevel EACH = ConsistencyLevel.of("EACH_QUORUM");
 
     private final Key key = key("k");
-    private QuorumWorld world = new QuorumWorld(QuorumWorld.inDatacenters("ababab", keyspace("a:3,b:3", false)));
+    private QuorumWorld world = ExecutionLayer.world(QuorumWorld.inDatacenters("ababab", keyspace("a:3,b:3", false)));
 
     private static Keyspace keyspace(String replication, boolean sloppy) {
         return new Keyspace("", Replication.parse(replication), ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, sloppy);
@@ -32,7 +34,7 @@ class DatacenterLevelsTest {
 
     private void begin(String datacenters, String replication, boolean sloppy) {
         world.close();
-        world = new QuorumWorld(QuorumWorld.inDatacenters(datacenters, keyspace(replication, sloppy)));
+        world = ExecutionLayer.world(QuorumWorld.inDatacenters(datacenters, keyspace(replication, sloppy)));
     }
 
     @AfterEach
@@ -135,7 +137,7 @@ class DatacenterLevelsTest {
     void nobodyAcknowledgesWhatHasNoReplicasYet() {
         for (boolean sloppy : List.of(false, true)) {
             world.close();
-            world = new QuorumWorld(QuorumWorld.toBeHandedOver("ababab", keyspace("a:3,b:3", sloppy)));
+            world = ExecutionLayer.world(QuorumWorld.toBeHandedOver("ababab", keyspace("a:3,b:3", sloppy)));
             for (String level : List.of("ONE", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM")) {
                 Result write = world.node(1).write(key, hlc(0), "v", ConsistencyLevel.of(level));
                 Result read = world.node(1).read(key, ConsistencyLevel.of(level));
@@ -248,8 +250,8 @@ class DatacenterLevelsTest {
     private long primary(int node, Key of, @Nullable ConsistencyLevel level) {
         ClientState client = new ClientState();
         client.writeLevel(level);
-        assertThat(world.node(node).execution.begin(client)).isTrue();
-        long primary = world.node(node).execution.owners().primary(client, of);
+        assertThat(executionOf(world.node(node)).begin(client)).isTrue();
+        long primary = executionOf(world.node(node)).owners().primary(client, of);
         return primary == 0 ? node : primary;
     }
 

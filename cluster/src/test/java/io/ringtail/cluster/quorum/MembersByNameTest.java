@@ -1,8 +1,10 @@
 package io.ringtail.cluster.quorum;
 
+import static io.ringtail.cluster.execution.ExecutionLayer.executionOf;
 import static io.ringtail.cluster.quorum.QuorumWorld.hlc;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.execution.ExecutionLayer;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
@@ -24,7 +26,7 @@ class MembersByNameTest {
 
     private static final long SECOND = 99;
 
-    private final QuorumWorld world = new QuorumWorld(5);
+    private final QuorumWorld world = ExecutionLayer.world(5);
     private final Key set = world.keyOf("set", 1, 2, 3);
     private final Key member = MemberKeys.set(new Key(), set, Record.TYPE_SET, new byte[] {'m'}, 0, 1);
     private final ClientState client = new ClientState();
@@ -60,9 +62,9 @@ class MembersByNameTest {
     private boolean isMember(Runnable meanwhile) {
         QuorumWorld.Node node = world.node(4);
         node.beginTurn();
-        node.execution.begin(client);
+        executionOf(node).begin(client);
         boolean[] resumed = new boolean[1];
-        assertThat(node.execution.fetcher().fetch(client, new Key[] {set, member}, 2, -1, () -> resumed[0] = true))
+        assertThat(executionOf(node).fetcher().fetch(client, new Key[] {set, member}, 2, -1, () -> resumed[0] = true))
                 .isFalse();
         world.pass(2);
         meanwhile.run();
@@ -70,10 +72,10 @@ class MembersByNameTest {
         assertThat(resumed[0]).isTrue();
         Record header = new Record();
         Record found = new Record();
-        boolean isThere = node.execution.view().readRecord(set, header)
-                && node.execution.view().readRecord(member, found)
-                && header.hasMember(found, node.execution.view().nowMillis());
-        node.execution.fetcher().release(client);
+        boolean isThere = executionOf(node).view().readRecord(set, header)
+                && executionOf(node).view().readRecord(member, found)
+                && header.hasMember(found, executionOf(node).view().nowMillis());
+        executionOf(node).fetcher().release(client);
         return isThere;
     }
 

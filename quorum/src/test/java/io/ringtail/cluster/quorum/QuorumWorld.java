@@ -5,33 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.antientropy.AntiEntropy;
 import io.ringtail.cluster.antientropy.RepairOptions;
 import io.ringtail.cluster.antientropy.RepairServer;
-import io.ringtail.cluster.execution.Execution;
-import io.ringtail.cluster.execution.LocalCoordinator;
-import io.ringtail.cluster.fetch.LockGrant;
-import io.ringtail.cluster.fetch.PeerRequests;
-import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.hint.HintOptions;
 import io.ringtail.cluster.hint.HintStore;
-import io.ringtail.cluster.leader.Leaders;
-import io.ringtail.cluster.leader.Leadership;
-import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
-import io.ringtail.cluster.message.VersionGate;
 import io.ringtail.cluster.replica.HintSink;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.replica.Relay;
 import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaData;
+import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.settle.Books;
 import io.ringtail.cluster.settle.SettledTimes;
-import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.stamp.Stamps;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
@@ -62,7 +54,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +72,28 @@ public final class QuorumWorld implements AutoCloseable {
     private static final long MESSAGE_NANOS = 1_000_000;
     /** By then whatever waits for an answer has given up. */
     private static final long END_MILLIS = 10_000;
+
+    /** What a module above this one adds to a node. */
+    public interface Layer {
+        UnappliedKeys unapplied();
+
+        Stamps stamps();
+
+        default void start(Reachability reachability) {}
+
+        /** Returns the position of the log that has to be durable. */
+        default long endTurn() {
+            return 0;
+        }
+
+        default long heldLocks() {
+            return 0;
+        }
+
+        default void close() {}
+    }
+
+    private record Bare(UnappliedKeys unapplied, Stamps stamps) implements Layer {}
 
     private record Event(long atNanos, long number, Runnable task) {}
 
@@ -106,6 +121,7 @@ public final class QuorumWorld implements AutoCloseable {
     int memoryBytes = Integer.MAX_VALUE;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
+    private final Function<Node, Layer> layers;
     private long nowNanos;
     private long eventCount;
 
@@ -115,6 +131,14 @@ public final class QuorumWorld implements AutoCloseable {
 
     /** One whose members are 1, 2, 3 and so on. */
     public QuorumWorld(Topology topology) {
+        this(topology, node -> new Bare(
+                new UnappliedKeys(QuorumOptions.DEFAULT.readTimeoutMillis()),
+                new Stamps(node.store, node, new AtomicLong(1), Set.of())));
+    }
+
+    /** @param layers gets each node when that has its store, its clock and its calls */
+    public QuorumWorld(Topology topology, Function<Node, Layer> layers) {
+        this.layers = layers;
         for (int i = 1; i <= topology.members().size(); i++) {
             nodes.add(new Node(i, Ring.of(topology)));
         }
@@ -265,7 +289,7 @@ public final class QuorumWorld implements AutoCloseable {
         for (Node node : nodes) {
             assertThat(node.quorums.pendingReads()).as("reads at node " + node.id).isZero();
             assertThat(node.quorums.pendingWrites()).as("writes at node " + node.id).isZero();
-            assertThat(node.locks.heldCount()).as("locks at node " + node.id).isZero();
+            assertThat(node.layer.heldLocks()).as("locks at node " + node.id).isZero();
         }
         close();
     }
@@ -314,8 +338,7 @@ public final class QuorumWorld implements AutoCloseable {
         public final Replica replica;
         public final Relay relay;
         public final ReplicaData data;
-        public final SlotLocks locks;
-        public final Execution execution;
+        public final Layer layer;
         /** {@code "2 name"}: for whom, which key. */
         public final List<String> hints = new ArrayList<>();
         public final List<String> heard = new ArrayList<>();
@@ -335,11 +358,6 @@ public final class QuorumWorld implements AutoCloseable {
         public byte @Nullable [] nextAnswer;
         /** How far its wall clock is from the others'. */
         public long clockOffMillis;
-
-        /**
-         * Members asked who has what was written, {@code "2 copies"} or {@code "2 sync"}, to be answered by the test.
-         */
-        public final Map<String, Consumer<PeerRequests.@Nullable Answer>> asked = new TreeMap<>();
 
         /**
          * Where hints are kept instead of in {@link #hints}, synced when the test says so; null until
@@ -371,58 +389,14 @@ public final class QuorumWorld implements AutoCloseable {
             }
             clock = new NodeClock(this::wallMillis, store.maxHlc(), NodeClock.DEFAULT_MAX_DRIFT_MILLIS, Set.of());
             calls = new Calls(this, this);
-            Leadership leadership =
-                    new Leadership(store, this, clock, QuorumOptions.DEFAULT, ProtocolVersion.NEWEST, 1);
-            locks = leadership.local.locks;
-            data = new ReplicaData(
-                    store, times, leadership.local.unapplied, leadership.stamps, (_, _, _, _) -> {}, Set.of());
+            layer = layers.apply(this);
+            data = new ReplicaData(store, times, layer.unapplied(), layer.stamps(), (_, _, _, _) -> {}, Set.of());
             Reachability reachability = this::isReachable;
             quorums = new Quorums(
                     id, calls, this, this, reachability, data, clock, this, QuorumOptions.DEFAULT, this::beginTurn);
             replica = new Replica(data, this, clock, this, MemoryBudget.UNLIMITED, this, this::beginTurn);
             relay = new Relay(id, replica, calls, this::isReachable, QuorumOptions.DEFAULT.writeTimeoutMillis(), this::beginTurn);
-            Leaders leaders = new Leaders(leadership,
-                    new ShardLoop(leadership.local, this, calls, quorums, data, reachability),
-                    this, (_, _) -> new Acceptances(), _ -> false);
-            execution = Execution.onLoop(
-                    new LocalCoordinator(store, this::wallMillis, clock, each -> ring().keepsSiblings(each.bytes(), each.userKeyOffset(), each.userKeySize()), Set.of(), 128),
-                    new Peers(id, this, quorums, this, reachability, leaders, new TestForwarding(), () -> null,
-                            new TestVersions()));
-        }
-
-        private final class TestVersions implements VersionGate {
-            @Override
-            public boolean hasReached(int version) {
-                return version <= spokenByAll;
-            }
-
-            @Override
-            public boolean isKnownToHaveReached(int version) {
-                return hasReached(version);
-            }
-
-            @Override
-            public Verdict reach(int version) {
-                return hasReached(version) ? Verdict.REACHED : new Verdict.TooOld("not all can read that");
-            }
-        }
-
-        private final class TestForwarding implements PeerRequests {
-            @Override
-            public long newClientName() {
-                return 7;
-            }
-
-            @Override
-            public LockGrant borrow(
-                    long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
-                throw new UnsupportedOperationException("no scripts run here");
-            }
-
-            @Override
-            public void ask(long member, Question question, Consumer<@Nullable Answer> listener) {
-                asked.put(member + (question.sync() ? " sync" : " copies"), listener);
-            }
+            layer.start(reachability);
         }
 
         /** Whether all others have closed their books is for the test to say. */
@@ -442,7 +416,7 @@ public final class QuorumWorld implements AutoCloseable {
             return memberId > 0 && memberId <= nodes.size() && !unreachable.contains(link(id, memberId));
         }
 
-        private long wallMillis() {
+        public long wallMillis() {
             return START_MILLIS + millis() + clockOffMillis;
         }
 
@@ -472,7 +446,7 @@ public final class QuorumWorld implements AutoCloseable {
                 // A list of hints has no log to wait for.
                 quorums.hintsLogged(0, null);
             }
-            long position = execution.endTurn();
+            long position = layer.endTurn();
             if (position != 0) {
                 throw new AssertionError("nothing here waits for the disk");
             }
@@ -723,7 +697,7 @@ public final class QuorumWorld implements AutoCloseable {
 
         void close() {
             try {
-                execution.close();
+                layer.close();
                 replica.close();
                 store.close();
                 if (hintStore != null && !hintStore.store().isReadOnlyForGood()) {

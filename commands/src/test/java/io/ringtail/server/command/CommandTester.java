@@ -12,7 +12,6 @@ import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.data.DataCommands;
-import io.ringtail.server.job.Job;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Session;
 import java.io.IOException;
@@ -48,7 +47,7 @@ public final class CommandTester implements AutoCloseable {
                 Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
                     throw new UnsupportedOperationException("nobody is connected");
                 });
-        call.job(Job.of(new Session(1, unconnected, "client:1", "server:1", 0)));
+        call.job(new LoneJob(new Session(1, unconnected, "client:1", "server:1", 0)));
         CommandTable table = new CommandTable();
         DataCommands.register(table);
         commands = table.all().stream().collect(Collectors.toMap(Command::name, Function.identity()));

@@ -39,7 +39,7 @@ class WritesTest {
             assertThat(node.quorums.pendingWriteBytes()).isZero();
             assertThat(node.quorums.pendingReads()).isZero();
             assertThat(node.calls.pendingCount()).isZero();
-            assertThat(node.locks.heldCount()).isZero();
+            assertThat(node.layer.heldLocks()).isZero();
         }
         world.close();
     }
