@@ -20,5 +20,6 @@
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-quorum</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

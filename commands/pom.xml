@@ -15,6 +15,7 @@
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-types</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -22,7 +22,6 @@
       <groupId>io.ringtail</groupId>
       <artifactId>ringtail-node</artifactId>
       <exclusions>
-        <exclusion><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId></exclusion>
         <!-- Needs options of the JVM; the engine uses the JDK's own memory segments without. -->
         <exclusion><groupId>net.openhft</groupId><artifactId>chronicle-bytes</artifactId></exclusion>
       </exclusions>

@@ -15,14 +15,13 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-io</artifactId></dependency>
-    <!-- Only tests use it. Programs that depend on the engine have always got it too; embed leaves it out. -->
-    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId></dependency>
     <dependency><groupId>net.openhft</groupId><artifactId>zero-allocation-hashing</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <profiles>
     <!-- Mutation testing of the merge, by hand, in some eight minutes: mvn -Ppit -pl engine test-compile org.pitest:pitest-maven:mutationCoverage. -->

@@ -13,6 +13,7 @@
   <description>The members of a cluster: messages, ring, gossip, and consensus on the topology.</description>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-engine</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -18,5 +18,6 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-server</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId></dependency>
   </dependencies>
 </project>

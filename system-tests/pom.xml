@@ -31,6 +31,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <profiles>
     <!-- In a parallel build these tests run last and alone, because their nodes have real timeouts. No class is taken. -->
