@@ -18,32 +18,32 @@
 
   <modules>
     <module>protocol</module>
-    <module>io</module>
-    <module>testkit</module>
-    <module>engine</module>
-    <module>membership</module>
-    <module>quorum</module>
-    <module>cluster</module>
-    <module>lua</module>
-    <module>search</module>
-    <module>settings</module>
-    <module>net</module>
-    <module>calls</module>
-    <module>types</module>
-    <module>commands</module>
-    <module>frontend</module>
-    <module>indexing</module>
-    <module>feed</module>
-    <module>migration</module>
-    <module>monitoring</module>
-    <module>node</module>
-    <module>tools</module>
-    <module>server</module>
-    <module>system-tests</module>
-    <module>simulation</module>
+    <module>engine/io</module>
+    <module>engine/testkit</module>
+    <module>engine/store</module>
+    <module>cluster/membership</module>
+    <module>cluster/quorum</module>
+    <module>cluster/execution</module>
+    <module>server/commands/lua</module>
+    <module>server/search/lucene</module>
+    <module>server/settings</module>
+    <module>server/network</module>
+    <module>server/commands/api</module>
+    <module>server/commands/modules</module>
+    <module>server/commands/data</module>
+    <module>server/pipeline</module>
+    <module>server/search/indexing</module>
+    <module>server/operations/feed</module>
+    <module>server/operations/migration</module>
+    <module>server/operations/monitoring</module>
+    <module>server/node</module>
+    <module>server/operations/tools</module>
+    <module>server/cli</module>
+    <module>tests/system</module>
+    <module>tests/simulation</module>
     <module>bench</module>
-    <module>embed</module>
-    <module>junit</module>
+    <module>embed/api</module>
+    <module>embed/junit</module>
   </modules>
 
   <properties>
@@ -344,7 +344,7 @@
   </build>
 
   <profiles>
-    <!-- The checks and ./ringtail format run the formatter, on all files that checks/older-files.txt does not name. -->
+    <!-- The checks and ./ringtail format run the formatter, on all files that tests/lists/older-files.txt does not name. -->
     <profile>
       <id>format</id>
       <build>
@@ -374,7 +374,7 @@
                       <arg value="--class-path"/>
                       <arg value="${libraries}"/>
                       <arg line="com.palantir.javaformat.java.Main --palantir ${ringtail.formatter.options}"/>
-                      <fileset dir="${project.basedir}" includes="**/src/**/*.java" excludes="**/target/**" excludesfile="checks/older-files.txt"/>
+                      <fileset dir="${project.basedir}" includes="**/src/**/*.java" excludes="**/target/**" excludesfile="tests/lists/older-files.txt"/>
                     </apply>
                     <fail message="not formatted; run ./ringtail format">
                       <condition><isfailure code="${status}"/></condition>
@@ -393,7 +393,7 @@
       <build>
         <directory>${project.basedir}/target/checks</directory>
         <plugins>
-        <!-- Tells Error Prone which tests to leave out. The parent finds no such file, and has no tests. -->
+        <!-- Tells Error Prone which tests to leave out. -->
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
           <executions>
@@ -404,7 +404,7 @@
               <configuration>
                 <exportAntProperties>true</exportAntProperties>
                 <target>
-                  <loadfile property="ringtail.older.tests" srcFile="${project.basedir}/../checks/older-files.txt" quiet="true">
+                  <loadfile property="ringtail.older.tests" srcFile="${maven.multiModuleProjectDirectory}/tests/lists/older-files.txt">
                     <filterchain>
                       <linecontains><contains value="/src/test/"/></linecontains>
                       <tokenfilter delimOutput="|"/>
@@ -458,7 +458,7 @@
     <profile>
       <id>quick</id>
       <properties>
-        <surefire.excludesFile>${project.basedir}/../checks/long-tests.txt</surefire.excludesFile>
+        <surefire.excludesFile>${maven.multiModuleProjectDirectory}/tests/lists/long-tests.txt</surefire.excludesFile>
         <!-- These tests end before the JVM's second compiler pays. -->
         <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1</ringtail.test.jvm.flags>
       </properties>
@@ -466,14 +466,14 @@
     <profile>
       <id>long</id>
       <properties>
-        <surefire.includesFile>${project.basedir}/../checks/long-tests.txt</surefire.includesFile>
-        <surefire.excludesFile>${project.basedir}/../checks/scenario-tests.txt</surefire.excludesFile>
+        <surefire.includesFile>${maven.multiModuleProjectDirectory}/tests/lists/long-tests.txt</surefire.includesFile>
+        <surefire.excludesFile>${maven.multiModuleProjectDirectory}/tests/lists/scenario-tests.txt</surefire.excludesFile>
       </properties>
     </profile>
     <profile>
       <id>scenarios</id>
       <properties>
-        <surefire.includesFile>${project.basedir}/../checks/scenario-tests.txt</surefire.includesFile>
+        <surefire.includesFile>${maven.multiModuleProjectDirectory}/tests/lists/scenario-tests.txt</surefire.includesFile>
       </properties>
     </profile>
     <profile>

@@ -4,7 +4,7 @@
 
 # Builds the part $1: the server; the server and the benchmarks (bench); or every module (all).
 build() {
-  local options=(-P run -pl server -am) started=$SECONDS stamp=$target/building
+  local options=(-P run -pl server/cli -am) started=$SECONDS stamp=$target/building
   case $1 in
     bench) options=(-P run -pl bench -am) ;;
     all) options=() ;;

@@ -102,9 +102,9 @@ suite() {
 # Has Spin check the models of the protocol.
 models() {
   if command -v spin > /dev/null && command -v gcc > /dev/null; then
-    nice -n 10 spec/check
+    nice -n 10 tests/spec/check
   else
-    echo "skipped: spec/check needs spin and gcc"
+    echo "skipped: tests/spec/check needs spin and gcc"
   fi
 }
 
@@ -127,7 +127,7 @@ long_tests() {
   wait "$modelling" || status=$?
   say "the models of the protocol"
   cat target/models.txt
-  maven target/example.log -P checks -pl junit -am verify -Dmaven.main.skip -Dmaven.javadoc.skip || status=$?
+  maven target/example.log -P checks -pl embed/junit -am verify -Dmaven.main.skip -Dmaven.javadoc.skip || status=$?
   return "$status"
 }
 

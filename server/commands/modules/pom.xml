@@ -1,0 +1,18 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ringtail</groupId>
+    <artifactId>ringtail</artifactId>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>ringtail-types</artifactId>
+  <name>Ringtail types</name>
+  <description>The types that Redis has as modules: JSON, filters and sketches.</description>
+  <dependencies>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-calls</artifactId></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ringtail</groupId>
+    <artifactId>ringtail</artifactId>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>ringtail-feed</artifactId>
+  <name>Ringtail feed</name>
+  <description>Reads the changes of a whole cluster, and appends them to streams.</description>
+  <dependencies>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>
