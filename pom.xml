@@ -41,6 +41,8 @@
     <module>server/cli</module>
     <module>tests/system</module>
     <module>tests/simulation</module>
+    <module>tests/pool</module>
+    <module>tests/api</module>
     <module>bench</module>
     <module>embed/api</module>
     <module>embed/junit</module>
@@ -75,6 +77,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
+    <japicmp.version>0.23.1</japicmp.version>
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
@@ -99,6 +102,10 @@
     <ringtail.test.language>en</ringtail.test.language>
     <!-- Only the search for new inputs needs Jazzer to instrument classes, which slows every later test in its JVM. -->
     <jazzer.hooks>false</jazzer.hooks>
+    <!-- All options of a JVM for tests. The limits of inlining are the launcher's: the second compiler needs less time with them. -->
+    <ringtail.test.options>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -Djazzer.hooks=${jazzer.hooks} -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5 -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</ringtail.test.options>
+    <!-- Whether a module's tests have no real timeouts. The pool gives them the time that the others leave. -->
+    <ringtail.test.simulated>false</ringtail.test.simulated>
   </properties>
 
   <dependencyManagement>
@@ -137,6 +144,7 @@
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-indexing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-feed</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-migration</artifactId><version>${project.version}</version></dependency>
@@ -194,6 +202,7 @@
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version></dependency>
@@ -296,8 +305,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- The limits of inlining are the launcher's: the JVM's second compiler needs less time with them. -->
-            <argLine>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -Djazzer.hooks=${jazzer.hooks} -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5 -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</argLine>
+            <argLine>${ringtail.test.options}</argLine>
             <forkCount>${ringtail.test.forks}</forkCount>
             <!-- The same order on every machine. The long classes of the server come early enough that its JVMs end together. -->
             <runOrder>alphabetical</runOrder>
@@ -387,7 +395,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The checks of the source, the jars and the example program. It has a directory of its own, so that it can run beside the tests. -->
+    <!-- The checks of the source, the jars and the example program. It has a directory of its own, so that no class comes from a build without checks. -->
     <profile>
       <id>checks</id>
       <build>
@@ -454,13 +462,39 @@
         </plugins>
       </build>
     </profile>
-    <!-- Each test belongs to exactly one of these two. Without either, Maven runs all tests. -->
+    <!-- Tells tests/pool how the tests of each module run, by a file in the directory ringtail.pool. -->
+    <profile>
+      <id>pool</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>describe-tests</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <echo file="${ringtail.pool}/${project.artifactId}.module" encoding="UTF-8">${project.basedir}
+                      ${toString:maven.test.classpath}
+                      ${ringtail.test.options}
+                      ${ringtail.test.forks}
+                      ${ringtail.test.simulated}</echo>
+                    <echo file="${ringtail.pool}/${project.artifactId}.path" encoding="UTF-8">${toString:maven.runtime.classpath}</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The suites, for who runs them with Maven. Without one of these profiles Maven runs all tests. -->
     <profile>
       <id>quick</id>
       <properties>
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/tests/lists/long-tests.txt</surefire.excludesFile>
-        <!-- These tests end before the JVM's second compiler pays. -->
-        <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1</ringtail.test.jvm.flags>
       </properties>
     </profile>
     <profile>

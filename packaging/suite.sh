@@ -74,29 +74,96 @@ summarize() {
 maven() {
   # Maven runs most of its code once, so the second compiler of its JVM does not pay.
   JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
-    "${priority[@]}" mvn -B "${@:2}" 2>&1 < /dev/null | summarize "$1"
+    mvn -B "${@:2}" 2>&1 < /dev/null | summarize "$1"
 }
 
-# Runs the formatter, Error Prone, NullAway and Javadoc, and builds the example program with the jars that this makes.
+# Runs find with these words on the project's own files.
+find_sources() {
+  find . \( -name target -o -name node_modules -o -name .git -o -path ./images -o -path ./data \) -prune -o -type f "$@"
+}
+
+# Changes with any source, and with the options for Maven.
+fingerprint() {
+  { echo "$home $java_home ${options[*]}"; find_sources \( -path '*/src/*' -o -name pom.xml -o -name '*.md' \
+    -o -path './tests/lists/*' -o -path './.mvn/*' -o -path ./ringtail \) -exec cksum {} + | sort; } | cksum
+}
+
+is_checked() {
+  [[ -e target/pool/checked && $(< target/pool/checked) == "$(fingerprint)" ]]
+}
+
+# Compiles all modules and their tests with these words for Maven, and has them described in target/pool.
+compile() {
+  say "compiling; all that Maven says goes to target/test.log"
+  rm -rf target/pool
+  # Maven takes the first -T, so the caller's wins.
+  maven target/test.log -P pool "-Dringtail.pool=$home/target/pool" "$@" "${options[@]}" -T 2
+}
+
+listed() {
+  grep -v '^#' "tests/lists/$1.txt"
+}
+
+# Passes on the lines that the list $1 does not have.
+without() {
+  grep -vxFf "tests/lists/$1.txt"
+}
+
+all_classes() {
+  find_sources -path '*/src/test/java/*Test.java' -not -path './examples/*' -print | sort | sed 's:.*/src/test/java/::'
+}
+
+# Sets seed from the last commit that has changed Java code. So a run can be repeated, and each change meets other cases.
+choose_seed() {
+  local commit
+  commit=$(git log -1 --format=%H -- '*.java' 2> /dev/null) || true
+  seed=$((16#0${commit:0:7}))
+  [[ -n $commit ]] || seed=$RANDOM
+  [[ ! " ${options[*]} " =~ ' -Dringtail.seed='(-?[0-9]+) ]] || seed=${BASH_REMATCH[1]}
+}
+
+# Runs the classes that the standard input names. $1 names the file that keeps their times.
+pool() {
+  local classes option properties=("-Dringtail.seed=$seed")
+  classes=$(cat)
+  # These tests end before the JVM's second compiler pays.
+  [[ $1 != quick ]] || properties+=(-XX:TieredStopAtLevel=1)
+  for option in "${options[@]}"; do [[ $option != -D* ]] || properties+=("$option"); done
+  say "testing with -Dringtail.seed=$seed; what tests print goes to target/test-reports"
+  { listed longest-first | grep -xF "$classes" || true; echo "$classes"; } \
+    | "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "${properties[@]}" -cp "$(< target/pool/ringtail-test-pool.path)" \
+      io.ringtail.pool.PoolMain target/pool target/test-reports "${properties[@]}" | tee "target/$1-tests.txt"
+}
+
+# Runs the formatter, Error Prone, NullAway, Javadoc and the tests of the source, and builds the example program. The
+# suites then use the classes that this has compiled.
 checks() {
-  maven target/checks.log -P format,checks verify "$@"
+  local status=0 formatting sources
+  sources=$(fingerprint)
+  # Bash has a command in the background ignore Ctrl-C, unless it sets the trap itself.
+  (trap - INT; maven target/format.log -N -P format validate "${options[@]}" > target/format.txt) &
+  formatting=$!
+  compile -P checks verify || status=$?
+  wait "$formatting" || { status=$?; cat target/format.txt; }
+  ((status == 0)) || return "$status"
+  listed source-tests | pool source
+  echo "$sources" > target/pool/checked
 }
 
-# Runs the tests of the profile $1. Ends with what the servers of a class that failed have printed last: the machine may be gone when somebody asks.
-suite() {
-  local log=target/test.log status=0 class output
-  # A test that hangs fails its module. The longest module takes under ten minutes on an idle machine.
-  local module_seconds_max=3600
-  say "all that Maven says goes to $log, and what tests print to */target/surefire-reports"
-  # Two modules at a time, because compilers and some modules' tests use one core only. Maven takes the first -T, so the
-  # caller's wins.
-  maven "$log" -P "$1,alone" test -Dsurefire.timeout=$module_seconds_max "${@:2}" -T 2 || status=$?
-  while read -r class; do
-    for output in */target/surefire-reports/"$class"-output.txt; do
-      [[ ! -s $output ]] || { printf '\n%s ends with:\n' "$output" && tail -n 60 "$output"; }
-    done
-  done < <(sed -n 's/^\[ERROR\] Tests run: .* <<< .* -- in //p' "$log")
-  return "$status"
+# Whether any of these paths differs from the commit RINGTAIL_TESTED, which has passed. Also true if git cannot tell.
+may_have_changed() {
+  [[ -z ${RINGTAIL_TESTED:-} ]] || ! git diff --quiet "$RINGTAIL_TESTED" -- "$@" 2> /dev/null \
+    || [[ -n $(git ls-files --others --exclude-standard -- "$@") ]]
+}
+
+# Prints the scenarios that are due, and "models" if those are: all whose code may have changed, and one in turn.
+due() {
+  local all commits
+  if may_have_changed pom.xml protocol engine cluster server tests/{system,lists}; then listed scenario-tests; fi
+  if may_have_changed cluster tests/spec; then echo models; fi
+  mapfile -t all < <(listed scenario-tests; echo models)
+  commits=$(git rev-list --count HEAD 2> /dev/null) || commits=0
+  echo "${all[commits % ${#all[@]}]}"
 }
 
 # Has Spin check the models of the protocol.
@@ -108,39 +175,41 @@ models() {
   fi
 }
 
-# Runs the long tests, and the checks and the models in the time that those spend waiting. The example program comes afterwards,
-# because it runs a cluster, which does not answer in time with what the tests leave of the processors.
 long_tests() {
-  local status=0 checking modelling
+  local status=0 modelling wanted
   conda_program RINGTAIL_REDIS_8_8 redis-server 8.8 redis-server
   conda_program RINGTAIL_VALKEY_9_1 valkey-server 9.1 valkey-server
   conda_program RINGTAIL_SEAWEEDFS seaweedfs 4.18 weed
-  # Bash has a command in the background ignore Ctrl-C, unless it sets the trap itself.
-  (trap - INT; priority=(nice -n 10); checks -DskipTests > target/checks.txt) &
-  checking=$!
-  (trap - INT; models > target/models.txt 2>&1) &
+  is_checked || checks
+  wanted=$(listed long-tests | without scenario-tests | without source-tests; due)
+  (trap - INT; if grep -qx models <<< "$wanted"; then models; else echo "not due"; fi > target/models.txt 2>&1) &
   modelling=$!
-  suite long "$@" || status=$?
-  wait "$checking" || status=$?
-  say "the checks of the source; all that Maven has said of them is in target/checks.log"
-  cat target/checks.txt
+  grep -vx models <<< "$wanted" | pool long || status=$?
   wait "$modelling" || status=$?
   say "the models of the protocol"
   cat target/models.txt
-  maven target/example.log -P checks -pl embed/junit -am verify -Dmaven.main.skip -Dmaven.javadoc.skip || status=$?
   return "$status"
 }
 
 tests() {
-  local priority=()
+  local suite=quick seed
+  case ${1:-} in --checks | --long | --scenarios | --quick) suite=${1#--}; shift ;; esac
+  local options=("$@")
   need_maven
   cd "$home"
   mkdir -p target
-  case ${1:-} in
-    --checks) checks "${@:2}" ;;
-    --long) test_tools spin gcc; long_tests "${@:2}" ;;
-    --scenarios) test_tools; suite scenarios "${@:2}" ;;
-    --quick) test_tools; suite quick "${@:2}" ;;
-    *) test_tools; suite quick "$@" ;;
+  choose_seed
+  [[ $suite == checks ]] || test_tools
+  if [[ " $*" =~ ' '(-Dtest=|-pl|--projects|-rf|-DskipTests) ]]; then
+    say "only Maven knows what these options choose, so it runs that part by itself, without the models"
+    [[ $suite == checks ]] || maven target/test.log -P "$suite" test "-Dringtail.seed=$seed" "$@"
+    [[ $suite != checks && $suite != long ]] || maven target/checks.log -P format,checks verify "$@"
+    return
+  fi
+  case $suite in
+    checks) checks ;;
+    long) test_tools spin gcc; long_tests ;;
+    scenarios) is_checked || compile process-test-classes; listed scenario-tests | pool scenario ;;
+    quick) is_checked || compile process-test-classes; all_classes | without long-tests | pool quick ;;
   esac
 }

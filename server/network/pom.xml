@@ -12,6 +12,9 @@
   <artifactId>ringtail-net</artifactId>
   <name>Ringtail net</name>
   <description>Event loops, TLS, the links between nodes, and a client for other servers.</description>
+  <properties>
+    <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1</ringtail.test.jvm.flags>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-protocol</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId></dependency>

@@ -33,21 +33,6 @@
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-net</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-frontend</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-  <profiles>
-    <!-- In a parallel build these tests run last and alone, because their nodes have real timeouts. No class is taken. -->
-    <profile>
-      <id>alone</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.ringtail</groupId><artifactId>ringtail-bench</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.ringtail</groupId><artifactId>ringtail-junit</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

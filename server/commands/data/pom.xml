@@ -12,6 +12,9 @@
   <artifactId>ringtail-commands</artifactId>
   <name>Ringtail commands</name>
   <description>The commands on keys, strings, hashes, sets, lists, sorted sets and streams.</description>
+  <properties>
+    <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=1</ringtail.test.jvm.flags>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-types</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>

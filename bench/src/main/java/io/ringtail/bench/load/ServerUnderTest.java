@@ -117,6 +117,7 @@ public final class ServerUnderTest implements Closeable {
         for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (option.equals("-XX:+UseTransparentHugePages")
                     || option.startsWith("-XX:TrimNativeHeapInterval=")
+                    || option.startsWith("-XX:TieredStopAtLevel=")
                     || option.startsWith("-XX:AOTCache=")
                     || option.startsWith("-Xlog:aot=")
                     || option.startsWith("-Xlog:cds=")) {

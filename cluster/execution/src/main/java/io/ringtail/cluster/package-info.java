@@ -16,7 +16,7 @@
  *
  * <p>Uses the engine. Has no sockets and no threads: messages and timers drive it, so a simulation runs many nodes in
  * one thread. Start reading at {@link io.ringtail.cluster.view.DataView}; {@code docs/architecture.md} has
- * the picture.
+ * the picture. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster;

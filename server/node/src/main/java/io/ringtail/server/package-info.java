@@ -4,7 +4,7 @@
  *
  * <p>Packages know each other in this order, each only what stands before it: {@code config}, {@code metrics},
  * {@code session}, {@code command}, {@code net} and {@code data}, this one, {@code cli}. Start reading at
- * {@link io.ringtail.server.Server}.
+ * {@link io.ringtail.server.Server}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server;

@@ -137,4 +137,18 @@ class AmnesiaTest {
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
         SeedRange.assertFindsInStrictRun("Linearizability", 53, options);
     }
+
+    /** With two replicas no entry of all shards is committed without the one that has amnesia. */
+    @Test
+    void aNodeWithAmnesiaAcceptsAnEntryThatAlsoHasOtherShards() {
+        try (Stage stage = Stage.withReplicas(2, 5)) {
+            assertThat(stage.insist(A, "SET k 1")).isEqualTo("OK");
+            stage.holdUpComparisons(true);
+            stage.startOn(B, stage.copyDisk(B));
+            stage.pass(10_000);
+
+            assertThat(stage.insist(A, "FLUSHDB")).isEqualTo("OK");
+            assertThat(stage.node(B).hasAmnesia()).isTrue();
+        }
+    }
 }

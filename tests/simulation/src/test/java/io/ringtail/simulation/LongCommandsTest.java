@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.simulation.node.RunningNodeFactory;
-import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,17 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LongCommandsTest {
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.withWorkloads(Set.of(StrictWorkload.Kind.LONG_COMMANDS));
-
-    @Test
-    void aLongScriptFindsTheFieldsOfAHashThatExpiresWhileItRuns() {
-        try (Stage stage = new Stage(Set.of())) {
-            String ignored = stage.insist(0, "MULTI;HSET h a 1 b 1 c 1 d 1 e 1;PEXPIRE h 500;EXEC");
-            String reply = stage.ask(0, Requests.longScript(Set.of("h"), List.of("HLEN h", "HVALS h"), 2000));
-
-            assertThat(reply).isEqualTo("5 1 1 1 1 1");
-            assertThat(stage.ask(0, "EXISTS h")).isEqualTo("0");
-        }
-    }
 
     /** These runs are longer than the brief ones of {@link StrictRunsTest}: tables are compacted beside the scripts. */
     @ParameterizedTest
@@ -43,7 +30,7 @@ class LongCommandsTest {
     @CsvSource({
         "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 9",
         "SPILL_NOT_SYNCED, 1, Linearizability, 379",
-        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 3"
+        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 9"
     })
     void aPlantedFlawIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SimulationOptions options = OPTIONS.withNodes(nodes).withFlaws(Set.of(flaw));

@@ -40,7 +40,7 @@ final class OldRunsTest {
     void aFlawThatOnlyAgeShowsIsFoundInTheData(Flaw flaw, String checker, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withFlaws(Set.of(flaw));
 
-        SimulationResult bad = SeedRange.finding(knownSeed, seed -> new OldRuns().run(seed, options));
+        SimulationResult bad = SeedRange.finding(checker, knownSeed, seed -> new OldRuns().run(seed, options));
 
         assertThat(bad.violations().getFirst().checker()).as(bad::report).isEqualTo(checker);
     }

@@ -28,34 +28,38 @@ public final class SeedRange {
     private SeedRange() {}
 
     /**
-     * A run that finds a planted flaw. A change of the production code may change what a seed does. Other seeds are
+     * A run in which a checker finds a planted flaw. A change of the code may change what a seed does. Other seeds are
      * searched then, which takes longer and prints one that can take the place of {@code knownSeed}.
      */
-    public static SimulationResult finding(long knownSeed, LongFunction<SimulationResult> run) {
-        return finding(knownSeed, run, result -> !result.isGood());
-    }
-
-    private static SimulationResult finding(
-            long knownSeed, LongFunction<SimulationResult> run, Predicate<SimulationResult> finds) {
+    public static SimulationResult finding(String checker, long knownSeed, LongFunction<SimulationResult> run) {
+        Predicate<SimulationResult> finds =
+                result -> result.violations().stream().map(Violation::checker).anyMatch(checker::equals);
         SimulationResult known = run.apply(knownSeed);
         SimulationResult bad = finds.test(known) ? known : first(1, FLAWED_SEEDS_MAX, run, finds);
         if (bad == null) {
-            throw new AssertionError("the flaw is not found in " + FLAWED_SEEDS_MAX + " runs");
+            throw new AssertionError(checker + " does not find the flaw in " + FLAWED_SEEDS_MAX + " runs");
         }
         System.out.println("the known seed is " + knownSeed + "; the flaw is found with seed " + bad.seed());
         return bad;
     }
 
-    public static SimulationResult finding(long knownSeed, SimulationOptions options) {
-        return finding(knownSeed, seed -> new Simulation(seed, options, new RunningNodeFactory()).run());
+    public static SimulationResult finding(String checker, long knownSeed, SimulationOptions options) {
+        return finding(checker, knownSeed, seed -> new Simulation(seed, options, new RunningNodeFactory()).run());
     }
 
     /** Fails unless a checker finds a planted flaw in some strict run. */
     public static void assertFindsInStrictRun(String checker, long knownSeed, SimulationOptions options) {
-        SimulationResult ignored = finding(
-                knownSeed,
-                seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()),
-                result -> result.violations().stream().map(Violation::checker).anyMatch(checker::equals));
+        SimulationResult ignored =
+                finding(checker, knownSeed, seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()));
+    }
+
+    /** Fails unless the runs of a third of the seeds from 1 on are good. {@code ringtail.seed} chooses the third. */
+    public static void assertThirdIsGood(int seeds, LongFunction<SimulationResult> run) {
+        int third = Math.floorMod(Long.getLong("ringtail.seed", System.nanoTime()), 3);
+        SimulationResult bad = firstBad(third * seeds / 3 + 1, (third + 1) * seeds / 3, run, _ -> {});
+        if (bad != null) {
+            throw new AssertionError(bad.report());
+        }
     }
 
     /**

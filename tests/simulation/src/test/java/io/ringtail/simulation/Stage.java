@@ -53,10 +53,19 @@ final class Stage implements AutoCloseable {
         return new Stage(Set.of(flaws), Deployment.withSearch(new SplittableRandom(1), SyncPolicy.ALWAYS), nodes);
     }
 
+    static Stage withReplicas(int replicas, int nodes) {
+        Keyspace keyspace = new Keyspace("", replicas, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
+        return new Stage(Set.of(), new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, List.of()), nodes, keyspace);
+    }
+
     private Stage(Set<Flaw> flaws, Deployment deployment, int nodes) {
+        this(flaws, deployment, nodes, Keyspace.DEFAULT);
+    }
+
+    private Stage(Set<Flaw> flaws, Deployment deployment, int nodes, Keyspace keyspace) {
         this.deployment = deployment;
         cluster = new SimulatedCluster(world, new RunningNodeFactory(), SimulationOptions.DEFAULT.withFlaws(flaws),
-                List.of(Keyspace.DEFAULT), List.of(), 1, Mending.HINTS, deployment);
+                List.of(keyspace), List.of(), 1, Mending.HINTS, deployment);
         cluster.start(nodes, 0);
         pass(3000);
         memberIds = IntStream.range(0, nodes).mapToObj(index -> node(index).memberId()).toList();

@@ -20,7 +20,8 @@ class NodeThreadsRuleTest {
             + "(?!\\[)"
             + "|Thread(\\.of[A-Z]|\\.startVirtual|::new)|[uU]ncaughtExceptionHandler\\(");
     private static final Pattern POOL = Pattern.compile("Executors\\.new|new \\w*ThreadPoolExecutor");
-    private static final Set<String> OUTSIDE_OF_NODES = Set.of("bench", "tests/simulation", "tests/pool", "engine/testkit", "server/operations/tools");
+    private static final Set<String> OUTSIDE_OF_NODES =
+            Set.of("bench", "tests/simulation", "tests/pool", "engine/testkit", "server/operations/tools");
 
     /** Each with its reason. */
     private static final Map<String, String> EXEMPT = Map.of(

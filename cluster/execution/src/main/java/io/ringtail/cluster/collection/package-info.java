@@ -3,6 +3,7 @@
  *
  * <p>Uses {@code cluster.view}, {@code cluster.scan} and the engine. Start reading at
  * {@link io.ringtail.cluster.collection.OpenCollection} and {@link io.ringtail.cluster.collection.OpenTree}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.collection;

@@ -59,6 +59,7 @@ public final class Execution implements AutoCloseable {
     private final DataView view;
     /** Clients that have changed something in this turn. */
     private final List<KnownSynced> changed = new ArrayList<>();
+
     private final @Nullable Peers peers;
     private final Backend standalone;
     /** For the times when the node has others. */
@@ -66,7 +67,11 @@ public final class Execution implements AutoCloseable {
 
     private Backend backend;
 
-    private Execution(LocalCoordinator node, @Nullable Peers peers, boolean mayBlock, BiFunction<RunContext, Backend, Backend> sharing) {
+    private Execution(
+            LocalCoordinator node,
+            @Nullable Peers peers,
+            boolean mayBlock,
+            BiFunction<RunContext, Backend, Backend> sharing) {
         this.node = node;
         this.peers = peers;
         section = new CriticalSection(node.lock, node.wallClock, node.store.stoppedClocks(), mayBlock);
@@ -76,8 +81,8 @@ public final class Execution implements AutoCloseable {
         storeCommit = new StoreCommit(node.store, store, reader, section);
         overlay = new Overlay(
                 section, reader.residents(), node.store.spills(), node.bulkOptions(), storeSource, storeCommit);
-        context = new RunContext(
-                node.store, store, peers, node.clock, node.keepsSiblings, reader, storeCommit, overlay);
+        context =
+                new RunContext(node.store, store, peers, node.clock, node.keepsSiblings, reader, storeCommit, overlay);
         readCheck = new ReadCheck(node, context);
         ahead = new WorkAhead(context, storeSource);
         KeyspaceRules rules = new KeyspaceRules(context);
@@ -105,7 +110,12 @@ public final class Execution implements AutoCloseable {
      * @param timeoutMillis a little more than a read may take
      */
     public static Execution onWorker(LocalCoordinator node, Peers peers, long timeoutMillis) {
-        return new Execution(node, peers, true, (context, _) -> new WorkerBackend(new QuorumSource(context, node, peers, timeoutMillis), new BackgroundCommit(context, peers)));
+        return new Execution(
+                node,
+                peers,
+                true,
+                (context, _) -> new WorkerBackend(
+                        new QuorumSource(context, node, peers, timeoutMillis), new BackgroundCommit(context, peers)));
     }
 
     /** Whose command is being run. */
@@ -212,7 +222,9 @@ public final class Execution implements AutoCloseable {
         if (!section.isHeld()) {
             throw new IllegalStateException("a command is to write outside of the exclusive section");
         }
-        if (peers != null && (peers.ringView().isFrozen() || !context.isOn(peers.ringView().ring()))) {
+        if (peers != null
+                && (peers.ringView().isFrozen()
+                        || !context.isOn(peers.ringView().ring()))) {
             throw Pause.LATER.restart();
         }
         overlay.admit(readsFirst, backend.guardOfWrites());
@@ -363,7 +375,9 @@ public final class Execution implements AutoCloseable {
 
     /** The node that changes the collection at a key for a client; 0 for this node. Throws if none can be reached. */
     public long primaryOf(ClientState of, Key key) {
-        return shared instanceof ClusterBackend cluster ? cluster.owners.placesOf(of).primary(key, true) : 0;
+        return shared instanceof ClusterBackend cluster
+                ? cluster.owners.placesOf(of).primary(key, true)
+                : 0;
     }
 
     // ---- ahead of a command
@@ -392,7 +406,8 @@ public final class Execution implements AutoCloseable {
 
     /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */
     public boolean isCongested() {
-        return peers != null && (peers.quorums().isCongested() || peers.leaders().isCongested());
+        return peers != null
+                && (peers.quorums().isCongested() || peers.leaders().isCongested());
     }
 
     /**

@@ -4,7 +4,7 @@
  *
  * <p>Wires {@code cluster.strict}, {@code cluster.sloppy} and {@code cluster.fetch} to {@code cluster.view},
  * {@code cluster.collection} and {@code cluster.store}. Start reading at
- * {@link io.ringtail.cluster.execution.Execution}.
+ * {@link io.ringtail.cluster.execution.Execution}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.execution;

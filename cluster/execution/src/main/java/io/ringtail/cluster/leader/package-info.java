@@ -3,7 +3,7 @@
  * and the reason for each of its rules.
  *
  * <p>This package wires {@code shard}, {@code lock}, {@code replication}, {@code election}, {@code submit} and {@code
- * sync}. None of them knows commands.
+ * sync}. None of them knows commands. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.leader;

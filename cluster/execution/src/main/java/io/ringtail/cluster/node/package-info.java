@@ -4,6 +4,7 @@
  * a queue of events.
  *
  * <p>May use every package of the module. Start reading at {@link io.ringtail.cluster.node.ClusterNode}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.node;

@@ -111,7 +111,8 @@ final class DraftBatch {
         return commandCount;
     }
 
-    @Nullable Chunks chunks() {
+    @Nullable
+    Chunks chunks() {
         return parts.getFirst().listener().chunks();
     }
 

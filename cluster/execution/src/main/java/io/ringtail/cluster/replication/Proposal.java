@@ -106,7 +106,9 @@ final class Proposal {
         }
         Set<Council> found = new LinkedHashSet<>();
         for (LogEntry entry : entries) {
-            entry.shards(shards).forEach(shard -> found.add(Objects.requireNonNull(shards.seat(shard.id)).council()));
+            entry.shards(shards)
+                    .forEach(shard -> found.add(
+                            Objects.requireNonNull(shards.seat(shard.id)).council()));
         }
         return List.copyOf(found);
     }
@@ -149,7 +151,8 @@ final class Proposal {
      *
      * @return what counts the replicas that store their own copies; null if nobody waits for those
      */
-    @Nullable OwnCopies commit(CommitWay way, Shards shards, Votes votes) {
+    @Nullable
+    OwnCopies commit(CommitWay way, Shards shards, Votes votes) {
         advance(State.PROPOSED, State.COMMITTED);
         batch.trace(0, "committed", "");
         return switch (way) {
@@ -169,13 +172,15 @@ final class Proposal {
         long epoch = shards.ring.epoch();
         node.locked(stripes, () -> {
             if (shared.follower.admission.admit(node.selfId, epoch) == Verdict.ACCEPTED) {
-                boolean ignored = shared.follower.store(id, entries, stamps, way instanceof CommitWay.Quick ? null : shards);
+                boolean ignored =
+                        shared.follower.store(id, entries, stamps, way instanceof CommitWay.Quick ? null : shards);
             }
         });
         boolean isStoredHere = held != null && held.isStored;
         // A hint for a patch is made of this node's value.
         boolean suffice = batch.isPlain() && (isStoredHere || batch.payload() != Payload.PATCHES);
-        OwnCopies copies = suffice ? new OwnCopies(shared, shards, votes.councils, entries, batch.parts, this::copied) : null;
+        OwnCopies copies =
+                suffice ? new OwnCopies(shared, shards, votes.councils, entries, batch.parts, this::copied) : null;
         if (way instanceof CommitWay.TwoPhase) {
             List<Long> told = votes.members.stream().filter(holders::contains).toList();
             new CommitNotice(at, batch.traces, copies).send(told, epoch, id, stamps);
@@ -264,8 +269,8 @@ final class Proposal {
                 shared.log.forget(id);
             }
             at.afterLog(failure -> at.later(0, () -> {
-                boolean staysVoid = isVoid
-                        && (held == null || (failure == null && node.store.refusal(WriteKind.URGENT) == null));
+                boolean staysVoid =
+                        isVoid && (held == null || (failure == null && node.store.refusal(WriteKind.URGENT) == null));
                 end(staysVoid ? Fate.VOID : Fate.UNKNOWN, staysVoid ? undone : unknown);
             }));
         });

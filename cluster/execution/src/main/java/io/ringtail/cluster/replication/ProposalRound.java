@@ -86,7 +86,9 @@ final class ProposalRound implements Calls.Callback {
         LocalShards node = proposal.shared.at.node;
         Shards shards = node.shards();
         Votes votes = new Votes(proposal.councils(shards));
-        node.locked(proposal.stripes, () -> new ProposalRound(proposal, shards, votes, allowedWith.apply(votes.members)).acceptHere());
+        node.locked(
+                proposal.stripes,
+                () -> new ProposalRound(proposal, shards, votes, allowedWith.apply(votes.members)).acceptHere());
     }
 
     private void acceptHere() {
@@ -95,7 +97,8 @@ final class ProposalRound implements Calls.Callback {
                 : null;
         Verdict verdict = proposal.acceptHere(shards.ring.epoch(), abridged, kindHere());
         if (way instanceof Quick && node.has(Flaw.STORED_BEFORE_COMMITTED)) {
-            boolean ignored = shared.follower.applier.apply(proposal.id, proposal.entries, proposal.stamps, null, at.data);
+            boolean ignored =
+                    shared.follower.applier.apply(proposal.id, proposal.entries, proposal.stamps, null, at.data);
         }
         at.awaitedLog.add(failure -> {
             count(node.selfId, failure == null || !batch.hasChanges() ? verdict : Verdict.UNLOGGED);

@@ -21,7 +21,10 @@ final class Votes {
         this.councils = councils;
         members = councils.size() == 1
                 ? councils.getFirst().members()
-                : councils.stream().flatMap(each -> each.members().stream()).distinct().toList();
+                : councils.stream()
+                        .flatMap(each -> each.members().stream())
+                        .distinct()
+                        .toList();
     }
 
     void count(long memberId, Verdict verdict) {
@@ -59,7 +62,8 @@ final class Votes {
     }
 
     /** Why there is no majority; null if nobody has refused. */
-    @Nullable Verdict refusal() {
+    @Nullable
+    Verdict refusal() {
         if (refusals.contains(Verdict.DEPOSED)) {
             return Verdict.DEPOSED;
         }

@@ -1,5 +1,5 @@
 /**
- * Writes that have read nothing, such as a plain {@code SET}. They go to their leader as records.
+ * Writes that have read nothing, such as a plain {@code SET}. They go to their leader as records. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.submit;

@@ -28,18 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class Overlay implements RecordSink {
     private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
-    /** When the changes of the running command leave the overlay. */
-    private enum Timing {
-        /** At its end, or earlier if the {@link Commit} has no room for them. */
-        STAGED,
-        /** At its end while they fit into memory, because a later write of its transaction may fail the whole. */
-        HELD,
-        /** One by one, without a copy. Only on a single node. */
-        AT_ONCE,
-        /** As {@link #STAGED}, but a sole change at its end needs no copy. Only in a cluster. */
-        SOLE_UNSTAGED
-    }
-
     public final BulkWrites bulk;
     public final FollowedPointer followed = new FollowedPointer();
 
@@ -59,7 +47,7 @@ public final class Overlay implements RecordSink {
     private Source source;
     private Commit commit;
     private boolean isAlone = true;
-    private Timing timing = Timing.STAGED;
+    private CommitTiming timing = CommitTiming.STAGED;
     private boolean hasCommitted;
 
     public Overlay(
@@ -129,9 +117,10 @@ public final class Overlay implements RecordSink {
      */
     public void admit(boolean readsFirst, @Nullable KeyGuard others) {
         guard = guard == null ? others : guard;
-        if (timing != Timing.HELD) {
-            Timing earliest = !isAlone ? Timing.SOLE_UNSTAGED : guard == null ? Timing.AT_ONCE : Timing.STAGED;
-            timing = readsFirst ? earliest : Timing.STAGED;
+        if (timing != CommitTiming.HELD) {
+            CommitTiming earliest =
+                    !isAlone ? CommitTiming.SOLE_UNSTAGED : guard == null ? CommitTiming.AT_ONCE : CommitTiming.STAGED;
+            timing = readsFirst ? earliest : CommitTiming.STAGED;
         }
     }
 
@@ -145,7 +134,7 @@ public final class Overlay implements RecordSink {
     }
 
     public boolean commitsAtOnce() {
-        return timing == Timing.AT_ONCE;
+        return timing == CommitTiming.AT_ONCE;
     }
 
     public boolean mayCommitEarly() {
@@ -154,12 +143,12 @@ public final class Overlay implements RecordSink {
 
     /** Keeps a worker from committing early while the changes fit into memory, unless it has done so already. */
     public void holdsChanges(boolean holds) {
-        timing = holds && !hasCommitted ? Timing.HELD : Timing.STAGED;
+        timing = holds && !hasCommitted ? CommitTiming.HELD : CommitTiming.STAGED;
     }
 
     /** Whether {@link #commitEarly} does nothing, so that readers have to look at the staged changes. */
     boolean staysStaged() {
-        return guard != null || timing == Timing.HELD;
+        return guard != null || timing == CommitTiming.HELD;
     }
 
     public void attach(Suspension of) {
@@ -267,7 +256,7 @@ public final class Overlay implements RecordSink {
 
     /** {@link #write} as a command's last use of the data. Its only change need not be staged. */
     void writeLast(Key key, Record register) {
-        if (timing == Timing.SOLE_UNSTAGED && !hasChanges() && commit.writeUnstaged(key, register)) {
+        if (timing == CommitTiming.SOLE_UNSTAGED && !hasChanges() && commit.writeUnstaged(key, register)) {
             hasCommitted = true;
         } else {
             write(key, register, false);
@@ -429,8 +418,8 @@ public final class Overlay implements RecordSink {
             throw new QuorumException("OOM the changes of a script, of a command beside a long script, or of SWAPDB"
                     + " may take " + GUARDED_BYTES_MAX + " bytes (see memory-limit)");
         }
-        if (timing == Timing.HELD && changes.bytes(false) > GUARDED_BYTES_MAX) {
-            timing = Timing.STAGED;
+        if (timing == CommitTiming.HELD && changes.bytes(false) > GUARDED_BYTES_MAX) {
+            timing = CommitTiming.STAGED;
         }
         if (commitsAtOnce() || !commit.hasRoom(changes.count(), changes.bytes(false))) {
             commitEarly();
@@ -487,7 +476,7 @@ public final class Overlay implements RecordSink {
         boolean committed = hasCommitted;
         detach();
         hasCommitted = false;
-        timing = Timing.STAGED;
+        timing = CommitTiming.STAGED;
         changes.clear();
         inPlace.end();
         deferred.rollBack(Savepoint.COMMIT);

@@ -69,10 +69,20 @@ public final class ExecutionLayer implements QuorumWorld.Layer {
     public void start(Reachability reachability) {
         ShardLoop at = new ShardLoop(leadership.local, node, node.calls, node.quorums, node.data, reachability);
         Leaders leaders = new Leaders(leadership, at, node, (_, _) -> new Acceptances(), _ -> false);
-        Predicate<Key> keepsSiblings = key -> node.ring().keepsSiblings(key.bytes(), key.userKeyOffset(), key.userKeySize());
+        Predicate<Key> keepsSiblings =
+                key -> node.ring().keepsSiblings(key.bytes(), key.userKeyOffset(), key.userKeySize());
         execution = Execution.onLoop(
                 new LocalCoordinator(node.store, node::wallMillis, node.clock, keepsSiblings, Set.of(), 128),
-                new Peers(node.id, node, node.quorums, node, reachability, leaders, new TestForwarding(), () -> null, new TestVersions()));
+                new Peers(
+                        node.id,
+                        node,
+                        node.quorums,
+                        node,
+                        reachability,
+                        leaders,
+                        new TestForwarding(),
+                        () -> null,
+                        new TestVersions()));
     }
 
     @Override
@@ -90,39 +100,39 @@ public final class ExecutionLayer implements QuorumWorld.Layer {
         execution.close();
     }
 
-        private final class TestVersions implements VersionGate {
-            @Override
-            public boolean hasReached(int version) {
-                return version <= node.spokenByAll;
-            }
-
-            @Override
-            public boolean isKnownToHaveReached(int version) {
-                return hasReached(version);
-            }
-
-            @Override
-            public VersionGate.Verdict reach(int version) {
-                return hasReached(version) ? VersionGate.Verdict.REACHED : new VersionGate.Verdict.TooOld("not all can read that");
-            }
+    private final class TestVersions implements VersionGate {
+        @Override
+        public boolean hasReached(int version) {
+            return version <= node.spokenByAll;
         }
 
-        private final class TestForwarding implements PeerRequests {
-            @Override
-            public long newClientName() {
-                return 7;
-            }
-
-            @Override
-            public LockGrant borrow(
-                    long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
-                throw new UnsupportedOperationException("no scripts run here");
-            }
-
-            @Override
-            public void ask(long member, PeerRequests.Question question, Consumer<PeerRequests.@Nullable Answer> listener) {
-                asked.put(member + (question.sync() ? " sync" : " copies"), listener);
-            }
+        @Override
+        public boolean isKnownToHaveReached(int version) {
+            return hasReached(version);
         }
 
+        @Override
+        public VersionGate.Verdict reach(int version) {
+            return hasReached(version)
+                    ? VersionGate.Verdict.REACHED
+                    : new VersionGate.Verdict.TooOld("not all can read that");
+        }
+    }
+
+    private final class TestForwarding implements PeerRequests {
+        @Override
+        public long newClientName() {
+            return 7;
+        }
+
+        @Override
+        public LockGrant borrow(long memberId, List<LockGrant.Request> wishes, boolean waits, Consumer<Boolean> told) {
+            throw new UnsupportedOperationException("no scripts run here");
+        }
+
+        @Override
+        public void ask(long member, PeerRequests.Question question, Consumer<PeerRequests.@Nullable Answer> listener) {
+            asked.put(member + (question.sync() ? " sync" : " copies"), listener);
+        }
+    }
 }

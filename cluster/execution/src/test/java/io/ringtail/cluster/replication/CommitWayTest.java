@@ -38,9 +38,12 @@ final class CommitWayTest {
     void onlyAQuickRoundThatMayFreeRoomIsRepeatedForAFullDisk() {
         Votes votes = new Votes(List.of());
         votes.count(2, Verdict.UNWRITABLE);
-        assertThat(votes.warrantRetry(new CommitWay.Quick(Payload.RECORDS), WriteKind.REMOVES)).isTrue();
-        assertThat(votes.warrantRetry(new CommitWay.Quick(Payload.RECORDS), WriteKind.ADDS)).isFalse();
-        assertThat(votes.warrantRetry(new CommitWay.TwoPhase(), WriteKind.REMOVES)).isFalse();
+        assertThat(votes.warrantRetry(new CommitWay.Quick(Payload.RECORDS), WriteKind.REMOVES))
+                .isTrue();
+        assertThat(votes.warrantRetry(new CommitWay.Quick(Payload.RECORDS), WriteKind.ADDS))
+                .isFalse();
+        assertThat(votes.warrantRetry(new CommitWay.TwoPhase(), WriteKind.REMOVES))
+                .isFalse();
     }
 
     @Test

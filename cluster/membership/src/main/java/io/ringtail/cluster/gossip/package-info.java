@@ -7,7 +7,7 @@
  * {@code ClockSamples} are pure; {@code Gossiper} has the timers and sends messages. Uses {@code cluster.message},
  * {@code cluster.transport}, {@code cluster.topology} and {@code cluster.clock}.
  *
- * <p>Start reading at {@link io.ringtail.cluster.gossip.Gossiper}.
+ * <p>Start reading at {@link io.ringtail.cluster.gossip.Gossiper}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.gossip;

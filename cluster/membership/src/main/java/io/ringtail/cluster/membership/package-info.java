@@ -4,7 +4,7 @@
  *
  * <p>Uses {@code cluster.register}, which decides; {@code cluster.topology} and {@code cluster.ring};
  * {@code cluster.transport} and {@code cluster.message}, to talk to other nodes; {@code cluster.flaw}. Start reading at
- * {@link io.ringtail.cluster.membership.Membership}.
+ * {@link io.ringtail.cluster.membership.Membership}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.membership;

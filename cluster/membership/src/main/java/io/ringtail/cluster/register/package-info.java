@@ -5,7 +5,7 @@
  *
  * <p>Uses {@code cluster.topology}, {@code cluster.message}, {@code engine.io} for the topology file, and
  * {@code cluster.flaw}. Start reading at {@link io.ringtail.cluster.register.TopologyProposer}, whose comment proves
- * that it is safe.
+ * that it is safe. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.register;

@@ -4,7 +4,7 @@
  * {@link io.ringtail.cluster.transport.Calls}, matches answers to requests and times requests out.
  *
  * <p>Uses {@code cluster.message} and {@code cluster.topology}. Start reading at
- * {@link io.ringtail.cluster.transport.Transport}.
+ * {@link io.ringtail.cluster.transport.Transport}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.transport;

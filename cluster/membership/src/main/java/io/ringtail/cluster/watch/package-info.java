@@ -3,6 +3,7 @@
  * the store for the sizes of keys, and for orphans.
  *
  * <p>May use the engine, {@code clock} and {@code transport}. Start at {@link io.ringtail.cluster.watch.KeyWatch}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.watch;

@@ -29,7 +29,8 @@ import java.util.function.Consumer;
  * Answers one CHANGES: tells another replica the versions of the keys in a page of this node's change list. It leaves
  * out the keys of which that member is no replica. Immutable.
  */
-record ChangeDigests(LocalReplica here, Ring ring, long askerId, long id) implements ChangeServer.Question<MessageWriter> {
+record ChangeDigests(LocalReplica here, Ring ring, long askerId, long id)
+        implements ChangeServer.Question<MessageWriter> {
     /** @param body stands behind the id */
     static void serve(LocalReplica here, ChangeServer server, ReplyPath from, long id, MessageReader body) {
         long epoch = body.readLong();

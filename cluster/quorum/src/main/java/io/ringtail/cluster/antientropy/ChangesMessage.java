@@ -15,10 +15,7 @@ import java.util.List;
  *
  * @param floors of all databases, if one was cleared within the page
  */
-record ChangesMessage(
-        PageHeader header,
-        List<Floor> floors,
-        List<Change> changes) {
+record ChangesMessage(PageHeader header, List<Floor> floors, List<Change> changes) {
 
     record Change(Key key, Digest digest) {}
 
@@ -30,10 +27,8 @@ record ChangesMessage(
     }
 
     static ChangesMessage read(MessageReader in) {
-        ChangesMessage message = new ChangesMessage(
-             PageHeader.read(in),
-                CompareMessage.readFloors(in),
-                readChanges(in));
+        ChangesMessage message =
+                new ChangesMessage(PageHeader.read(in), CompareMessage.readFloors(in), readChanges(in));
         in.finish();
         return message;
     }

@@ -8,7 +8,7 @@
  * {@code changes} and {@code replica}.
  *
  * <p>Start reading at {@link io.ringtail.cluster.antientropy.AntiEntropy}, which schedules the comparisons;
- * {@link io.ringtail.cluster.antientropy.RangeRepair} is one of them.
+ * {@link io.ringtail.cluster.antientropy.RangeRepair} is one of them. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.antientropy;

@@ -85,7 +85,9 @@ public final class ChangeServer {
             ChangePage page = source.read();
             ChangePage.End end = page.end();
             lastEnd = end;
-            return question.answer(new PageHeader(end.watchVersion(), mayLackWrites, page.isBroken(), page.next(), end.position()), page);
+            return question.answer(
+                    new PageHeader(end.watchVersion(), mayLackWrites, page.isBroken(), page.next(), end.position()),
+                    page);
         } catch (IOException | UncheckedIOException e) {
             return question.refusal("the replica cannot list its changes: " + e.getMessage());
         }

@@ -11,7 +11,8 @@ import io.ringtail.engine.changes.ChangePosition;
  * @param mayLackWrites whether the member has amnesia, or entries that it has not stored in time
  * @param isBroken whether the position that was asked for is gone. The page then leads to the end of the list
  */
-public record PageHeader(long watchVersion, boolean mayLackWrites, boolean isBroken, ChangePosition next, ChangePosition end) {
+public record PageHeader(
+        long watchVersion, boolean mayLackWrites, boolean isBroken, ChangePosition next, ChangePosition end) {
     public void write(MessageWriter out) {
         out.writeLong(watchVersion).writeBoolean(mayLackWrites).writeBoolean(isBroken);
         writePosition(out, next);

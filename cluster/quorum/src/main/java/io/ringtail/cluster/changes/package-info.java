@@ -3,7 +3,7 @@
  * in what a page tells of each changed key.
  *
  * <p>Uses {@code engine.changes}, and {@code cluster.message}, {@code replica}, {@code ring} and {@code transport}.
- * Start reading at {@link io.ringtail.cluster.changes.ChangeServer}.
+ * Start reading at {@link io.ringtail.cluster.changes.ChangeServer}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.changes;

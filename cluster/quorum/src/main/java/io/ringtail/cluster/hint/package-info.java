@@ -4,7 +4,7 @@
  * bounded in bytes and in age; what exceeds the bounds is repaired by comparing replicas.
  *
  * <p>Uses the engine and its records, {@code cluster.clock}, {@code cluster.flaw} and {@code cluster.transport}; no
- * threads. Start reading at {@link io.ringtail.cluster.hint.HintStore}.
+ * threads. Start reading at {@link io.ringtail.cluster.hint.HintStore}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.hint;

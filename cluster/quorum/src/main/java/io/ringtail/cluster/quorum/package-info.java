@@ -10,6 +10,7 @@
  * says what it promises.
  *
  * <p>Start reading at {@link io.ringtail.cluster.quorum.Quorums}, then {@code WriteOperation} and {@code Writes}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.quorum;

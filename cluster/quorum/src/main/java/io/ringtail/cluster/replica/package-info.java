@@ -4,7 +4,7 @@
  *
  * <p>Uses the engine, {@code cluster.message}, {@code cluster.transport}, {@code cluster.ring}, {@code cluster.clock}
  * and {@code cluster.flaw}. Start reading at {@link io.ringtail.cluster.replica.Replica}; through
- * {@link io.ringtail.cluster.replica.ReplicaData} a coordinator uses the data of its own node.
+ * {@link io.ringtail.cluster.replica.ReplicaData} a coordinator uses the data of its own node. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.replica;

@@ -20,7 +20,7 @@
  * such a copy has to drop.
  *
  * <p>None of this depends on correct clocks or on timeouts. A wrong clock, a member that is down, or a replica that
- * cannot be compared only delays the deletion.
+ * cannot be compared only delays the deletion. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.settle;

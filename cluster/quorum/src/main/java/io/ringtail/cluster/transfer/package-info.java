@@ -5,7 +5,7 @@
  * {@link io.ringtail.cluster.transfer.Transfers} is everything that this node sends,
  * {@link io.ringtail.cluster.transfer.Handover} one partition on its way to one member. Start reading at
  * {@code Rebalancer}, whose comment has the whole procedure. Uses {@code ring}, {@code topology}, {@code message} and
- * {@code transport}; nothing of clients' requests.
+ * {@code transport}; nothing of clients' requests. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.cluster.transfer;

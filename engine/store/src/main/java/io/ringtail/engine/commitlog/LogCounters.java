@@ -51,6 +51,17 @@ final class LogCounters {
     }
 
     CommitLogStatistics statistics() {
-        return new CommitLogStatistics(appends, entries, bytes, failedAppends, syncs, syncNanos, lastSyncNanos, replayedFrames, replayedEntries, cutBytes, lastError);
+        return new CommitLogStatistics(
+                appends,
+                entries,
+                bytes,
+                failedAppends,
+                syncs,
+                syncNanos,
+                lastSyncNanos,
+                replayedFrames,
+                replayedEntries,
+                cutBytes,
+                lastError);
     }
 }

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.ringtail.engine.compaction.CompactionPicker} chooses the tables (pure),
  * {@link io.ringtail.engine.compaction.CompactionRunner} merges them. Uses {@code sstable}, {@code record}, {@code io}.
- * Start reading at the picker.
+ * Start reading at the picker. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.engine.compaction;

@@ -3,6 +3,7 @@
  * log.
  *
  * <p>Uses the packages whose files it reads. Start reading at {@link io.ringtail.engine.tool.OfflineStore}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.engine.tool;

@@ -3,7 +3,7 @@
  * merge, and as a tree in memory that is changed in place. Pages come from the caller.
  *
  * <p>Imports {@code io}. Start at {@link io.ringtail.engine.tree.Tree}, then {@link io.ringtail.engine.tree.PagedTree}
- * and {@link io.ringtail.engine.tree.ResidentTree}.
+ * and {@link io.ringtail.engine.tree.ResidentTree}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.engine.tree;

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,43 @@ class CommitLogTest {
         }
     }
 
+    @Test
+    void tellsOfItsSegmentsAndCountsItsFrames() throws IOException {
+        List<Path> sealed = new CopyOnWriteArrayList<>();
+        List<Path> deleted = new CopyOnWriteArrayList<>();
+        CommitLogListener listener = new CommitLogListener() {
+            @Override
+            public void segmentSealed(Path file) {
+                sealed.add(file);
+            }
+
+            @Override
+            public void segmentDeleted(Path file) {
+                deleted.add(file);
+            }
+        };
+        CommitLog written = open(listener);
+        try (written) {
+            written.add(new Key().set(0, new byte[] {'k'}), new Record().setTombstone(1, 7));
+            written.append();
+        }
+        assertThat(written.statistics().appends()).isOne();
+        assertThat(written.statistics().syncNanos()).isPositive();
+        StringBuilder dump = new StringBuilder();
+        CommitLogDump.dumpSegment(new LocalFileSystem(), sealed.getFirst(), true, dump);
+        assertThat(dump).contains(", sealed", "key \"k\"");
+        try (CommitLog log = open(listener)) {
+            assertThat(log.statistics().replayedFrames()).isOne();
+            log.releaseBefore(new LogPosition(1000, 0));
+            assertThat(deleted).isEqualTo(sealed);
+        }
+    }
+
     private CommitLog open() throws IOException {
+        return open(CommitLogListener.NONE);
+    }
+
+    private CommitLog open(CommitLogListener listener) throws IOException {
         return CommitLog.open(
                 new LocalFileSystem(),
                 directory,
@@ -57,6 +94,6 @@ class CommitLogTest {
                     }
                 },
                 new ReentrantLock(),
-                CommitLogListener.NONE);
+                listener);
     }
 }

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class ChartVersionTest {
     @Test
     void chartAndComposeFileHaveTheVersionOfTheProject() throws IOException {
-        Matcher version = Pattern.compile("<version>(.+)</version>").matcher(Files.readString(Path.of("../../pom.xml")));
+        Matcher version =
+                Pattern.compile("<version>(.+)</version>").matcher(Files.readString(Path.of("../../pom.xml")));
         assertThat(version.find()).isTrue();
         assertThat(Files.readAllLines(Path.of("../../packaging/chart/Chart.yaml")))
                 .contains("version: " + version.group(1), "appVersion: " + version.group(1));

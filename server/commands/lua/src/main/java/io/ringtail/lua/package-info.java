@@ -29,6 +29,7 @@
  * scripts may not call, and finds names that two libraries use.
  *
  * <p>May import {@code protocol}, {@code lua.vm} and {@code lua.library}. Start reading at {@code Interpreter}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.lua;

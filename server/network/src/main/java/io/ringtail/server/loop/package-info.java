@@ -4,6 +4,7 @@
  * read.
  *
  * <p>Uses {@code cluster.transport} only. Start reading at {@link io.ringtail.server.loop.EventLoopLoop}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.loop;

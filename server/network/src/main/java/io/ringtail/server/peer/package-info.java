@@ -5,7 +5,7 @@
  * <p>Imports {@code cluster.transport}, whose contracts it implements, {@code cluster.topology} for members' addresses,
  * of {@code cluster.message} the exception for what cannot be read, {@code config}, {@code loop}, {@code tls}. Knows
  * nothing of what messages say but the lowest bit of their first byte, which tells answers from requests. Start at
- * {@link io.ringtail.server.peer.PeerNetwork} and {@link io.ringtail.server.peer.LoopLinks}.
+ * {@link io.ringtail.server.peer.PeerNetwork} and {@link io.ringtail.server.peer.LoopLinks}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.peer;

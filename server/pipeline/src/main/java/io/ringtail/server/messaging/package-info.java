@@ -3,7 +3,7 @@
  * from this node and from all others. {@code docs/messages.md} says what is promised.
  *
  * <p>May use {@code command}, {@code session}, {@code config} and the cluster. Start at
- * {@link io.ringtail.server.messaging.Messaging}.
+ * {@link io.ringtail.server.messaging.Messaging}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.messaging;

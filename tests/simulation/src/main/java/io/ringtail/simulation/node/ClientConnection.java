@@ -65,6 +65,7 @@ final class ClientConnection implements Entrance {
         }
         if (known != null) {
             known.close();
+            known.releaseOutbound();
         }
         awaited.clear();
         decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
@@ -72,6 +73,7 @@ final class ClientConnection implements Entrance {
         EmbeddedChannel made = new EmbeddedChannel(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel being) {
+                being.config().setAllocator(node.buffers);
                 session = node.serve(being);
             }
         });

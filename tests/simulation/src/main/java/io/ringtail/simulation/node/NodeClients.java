@@ -49,6 +49,7 @@ final class NodeClients {
     private final SimulatedScheduler workerThreads;
     private final Runnable syncSoon;
     private final DirectClients clients;
+    final ReplyBuffers buffers = new ReplyBuffers();
     private final Map<Integer, ClientConnection> connections = new HashMap<>();
     /** Those that wait for replies. A run has many more, and each turn looks at these. */
     private final List<ClientConnection> waiting = new ArrayList<>();
@@ -221,6 +222,7 @@ final class NodeClients {
         leftovers.put(loop + " writes pending", data().quorums().pendingWrites());
         leftovers.put(loop + " bytes of writes pending", data().quorums().pendingWriteBytes());
         leftovers.put(loop + " bytes for leaders", data().leaders().pendingBytes());
+        leftovers.put(loop + " buffers unreleased", buffers.unreleased());
         leftovers.put(loop + " answers held", (long) data().heldReplies());
         leftovers.put(
                 loop + " commands under way", connections.values().stream().mapToLong(ClientConnection::awaitedCount).sum());

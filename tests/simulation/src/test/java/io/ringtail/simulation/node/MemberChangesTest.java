@@ -40,16 +40,17 @@ class MemberChangesTest {
 
     @Test
     void aPartitionHandedOverWithoutJointQuorumsIsFound() {
-        isFound(Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, 45);
+        isFound("HealedClusterServes", 45, Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS);
+        isFound("NothingStale", 1, Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, Flaw.NO_LEADERS);
     }
 
     @Test
     void aReplicaThatIsDoneTooEarlyIsFound() {
-        isFound(Flaw.TRANSFER_CUT_SHORT, 36);
+        isFound("NothingAcknowledgedIsLost", 36, Flaw.TRANSFER_CUT_SHORT);
     }
 
-    private static void isFound(Flaw flaw, long knownSeed) {
-        SimulationOptions options = SimulationOptions.DEFAULT.withFaults(CHANGES).withFlaws(Set.of(flaw));
-        assertThat(SeedRange.finding(knownSeed, options).violations()).isNotEmpty();
+    private static void isFound(String checker, long knownSeed, Flaw... flaws) {
+        SimulationOptions options = SimulationOptions.DEFAULT.withFaults(CHANGES).withFlaws(Set.of(flaws));
+        assertThat(SeedRange.finding(checker, knownSeed, options).violations()).isNotEmpty();
     }
 }

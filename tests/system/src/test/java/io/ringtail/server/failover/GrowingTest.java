@@ -41,7 +41,7 @@ final class GrowingTest {
     private static final int CLIENT_TIMEOUT_MILLIS = 5_000;
     private static final int KEYS = 20_000;
     private static final int ROUNDS = Integer.getInteger("ringtail.rounds", 1);
-    private static final long SEED = Long.getLong("ringtail.seed", ROUNDS == 1 ? 1 : System.nanoTime());
+    private static final long SEED = ROUNDS == 1 ? 1 : Long.getLong("ringtail.seed", System.nanoTime());
     private static final Duration TIMEOUT = Patience.LIMIT;
 
     private final SplittableRandom random = new SplittableRandom(SEED);

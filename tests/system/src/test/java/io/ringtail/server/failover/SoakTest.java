@@ -37,7 +37,7 @@ final class SoakTest {
     private static final int SHORT_ROUNDS = 1;
     private static final long SHORT_SEED = 9584410136056L;
 
-    private static final long SEED = Long.getLong("ringtail.seed", MINUTES == 0 ? SHORT_SEED : System.nanoTime());
+    private static final long SEED = MINUTES == 0 ? SHORT_SEED : Long.getLong("ringtail.seed", System.nanoTime());
     private static final boolean LOOPBACK = System.getProperty("ringtail.soak.network", "").equals("loopback");
     private static final int NODES = 5;
     private static final int CLIENTS = 4;

@@ -41,6 +41,7 @@ public final class ServerImage {
             // A small young generation is used again and again, and a large one costs a page fault for each page.
             "-Xmn32m",
             "-XX:-UsePerfData",
+            "-Dio.netty.leakDetection.level=simple",
             // Else every start compiles all that the training run has used.
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-AOTReplayTraining",
@@ -154,6 +155,7 @@ public final class ServerImage {
         return Stream.of(all.split(File.pathSeparator))
                 .map(Path::of)
                 .filter(entry -> Files.exists(entry) && !entry.endsWith("test-classes"))
+                .filter(entry -> !entry.toString().endsWith("-tests.jar"))
                 .toList();
     }
 

@@ -102,6 +102,21 @@ public final class ServerProcess implements AutoCloseable {
         return new ServerProcess(new ProcessBuilder(command).redirectErrorStream(true).start(), port);
     }
 
+    /** Starts a server through the launcher: with both compilers, and with the heap and the options that users get. */
+    public static ServerProcess startAsShipped(Path dataDirectory, String... options) throws IOException {
+        int port = freePort();
+        List<String> command = new ArrayList<>(List.of(
+                "bash", "-c", ". ../../ringtail; cache=''; class_path() { reply=$JARS; }; run server \"$@\"", "test",
+                "--port", Integer.toString(port),
+                "--node-port", "0",
+                "--data-dir", dataDirectory.toString()));
+        command.addAll(Arrays.asList(options));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JARS", ServerImage.get().classPath());
+        return awaitReady(new ServerProcess(builder.start(), port));
+    }
+
     /** Starts a server from an image that is still being made, and returns when it serves. */
     static ServerProcess start(ServerImage image, Path dataDirectory, String... options) throws IOException {
         return awaitReady(launchAt(freePort(), image, Map.of(), List.of(), dataDirectory, options));
@@ -175,6 +190,10 @@ public final class ServerProcess implements AutoCloseable {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 synchronized (output) {
                     output.add(line);
+                }
+                if (line.contains("LEAK: ")) {
+                    // The pool of tests fails a class that prints this.
+                    System.out.println(line);
                 }
                 // Said once clients are answered. "Ready." waits until every command can be served, for which other
                 // nodes may be needed that a test has not started yet.

@@ -3,7 +3,7 @@
  *
  * <p>Every loop whose length a script decides charges the budget, and every recursion has a limit. All objects are
  * confined to the thread of their machine. May import {@code lua.vm}. Start reading at
- * {@link io.ringtail.lua.library.StandardLibraries}.
+ * {@link io.ringtail.lua.library.StandardLibraries}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.lua.library;

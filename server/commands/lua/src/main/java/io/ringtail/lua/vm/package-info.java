@@ -6,7 +6,7 @@
  * {@link io.ringtail.lua.vm.HeapObject}. Only {@link io.ringtail.lua.vm.LuaError} is ever caught on behalf of a script,
  * so every other exception ends the run. All objects but {@code Code} are confined to the thread of their machine.
  *
- * <p>Imports nothing else of Ringtail. Start reading at {@link io.ringtail.lua.vm.Machine}.
+ * <p>Imports nothing else of Ringtail. Start reading at {@link io.ringtail.lua.vm.Machine}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.lua.vm;

@@ -3,7 +3,7 @@
  * and restores is in {@code server.backup}.
  *
  * <p>Uses the engine, the topology and the services. Start reading at {@link
- * io.ringtail.server.command.backup.BackupCommands}.
+ * io.ringtail.server.command.backup.BackupCommands}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.command.backup;

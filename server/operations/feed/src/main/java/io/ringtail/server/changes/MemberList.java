@@ -28,7 +28,6 @@ final class MemberList {
     @Nullable
     NamePage page;
 
-
     MemberList(long memberId, ChangePosition position, long readThroughNanos) {
         this.memberId = memberId;
         reader = new ListReader<>(position);

@@ -148,7 +148,8 @@ final class MemberLists {
             list.isAsked = false;
             // A member with a newer catalog may have stopped listing the wanted keys.
             list.page = page != null
-                            && page.header().watchVersion() <= node.catalog().current().version()
+                            && page.header().watchVersion()
+                                    <= node.catalog().current().version()
                     ? page
                     : null;
             if (awaited != null && lists.values().stream().noneMatch(each -> each.isAsked)) {
@@ -192,8 +193,8 @@ final class MemberLists {
         if (isLost || lists.values().stream().allMatch(this::makesUpForGaps)) {
             forgive();
         }
-        boolean isBehind =
-                ends.entrySet().stream().anyMatch(each -> each.getKey().reader.position().isBefore(each.getValue()));
+        boolean isBehind = ends.entrySet().stream()
+                .anyMatch(each -> each.getKey().reader.position().isBefore(each.getValue()));
         return new Round(number, isLost ? List.of() : pages, isLost, cleared, isBehind);
     }
 

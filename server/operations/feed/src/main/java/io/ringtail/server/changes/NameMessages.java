@@ -41,7 +41,6 @@ public final class NameMessages {
     private final ClusterNode node;
     final DataLoop links;
 
-
     /** To be made after the node's loops, and before the node starts. */
     public NameMessages(ClusterNode node) {
         this.node = node;
@@ -83,7 +82,8 @@ public final class NameMessages {
 
     private void serve(ChangeServer server, WantedKeys wanted, ChangePosition from, Consumer<@Nullable NamePage> told) {
         Names question = new Names(wanted);
-        server.awaitEntries(areStored -> server.serve(from, areStored, question, page -> told.accept(page.orElse(null))));
+        server.awaitEntries(
+                areStored -> server.serve(from, areStored, question, page -> told.accept(page.orElse(null))));
     }
 
     /** There is no page while this node does not list the wanted keys, or cannot read its list. The reader asks again. */
@@ -101,7 +101,9 @@ public final class NameMessages {
 
         @Override
         public Optional<NamePage> answer(PageHeader header, ChangePage page) {
-            return header.watchVersion() < wanted.watchVersion() ? Optional.empty() : Optional.of(pageOf(header, page, wanted));
+            return header.watchVersion() < wanted.watchVersion()
+                    ? Optional.empty()
+                    : Optional.of(pageOf(header, page, wanted));
         }
 
         @Override
@@ -124,10 +126,7 @@ public final class NameMessages {
                 floors.put(database, node.store().floor(database));
             }
         }
-        return new NamePage(
-                header,
-                floors,
-                List.copyOf(byKey.values()));
+        return new NamePage(header, floors, List.copyOf(byKey.values()));
     }
 
     private static ChangedName withoutSubkey(ChangedName name) {

@@ -16,10 +16,7 @@ import java.util.SortedMap;
  * @param floors up to which time each database is cleared at the member; 0 is left out
  * @param names each key once, and without subkeys
  */
-record NamePage(
-        PageHeader header,
-        SortedMap<Integer, Long> floors,
-        List<ChangedName> names) {
+record NamePage(PageHeader header, SortedMap<Integer, Long> floors, List<ChangedName> names) {
 
     void write(MessageWriter out) {
         header.write(out);
@@ -34,10 +31,7 @@ record NamePage(
     }
 
     static NamePage read(MessageReader in) {
-        NamePage page = new NamePage(
-             PageHeader.read(in),
-                ReaderPosition.readByDatabase(in),
-                readNames(in));
+        NamePage page = new NamePage(PageHeader.read(in), ReaderPosition.readByDatabase(in), readNames(in));
         in.finish();
         return page;
     }

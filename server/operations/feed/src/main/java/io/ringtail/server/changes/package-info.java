@@ -3,7 +3,7 @@
  * those keys at a quorum, as a client would. So it passes on states, and not commands.
  *
  * <p>Uses the change list, the node and the path of commands. Start reading at {@link
- * io.ringtail.server.changes.ChangeReader}.
+ * io.ringtail.server.changes.ChangeReader}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.changes;

@@ -13,14 +13,17 @@ final class MemberListTest {
 
     private long pass(long round, long next, long end, boolean mayLackWrites) {
         list.askedNanos = 1000 * round;
-        PageHeader header = new PageHeader(1, mayLackWrites, false, new ChangePosition(1, next), new ChangePosition(1, end));
+        PageHeader header =
+                new PageHeader(1, mayLackWrites, false, new ChangePosition(1, next), new ChangePosition(1, end));
         return list.pass(new NamePage(header, new TreeMap<>(), List.of()), round);
     }
 
     @Test
     void aBacklogCountsAsReadWhenItsEndIsPassed() {
         assertThat(pass(1, 10, 25, false)).isEqualTo(1);
-        assertThat(pass(2, 20, 50, false)).as("keys read in round 1 have these changes").isEqualTo(1);
+        assertThat(pass(2, 20, 50, false))
+                .as("keys read in round 1 have these changes")
+                .isEqualTo(1);
         assertThat(list.readThroughNanos).isZero();
         assertThat(pass(3, 30, 75, false)).isEqualTo(3);
         assertThat(list.readThroughNanos).isEqualTo(1000);

@@ -3,7 +3,7 @@
  * as {@code RESTORE} or {@code UNLINK}. These commands may be repeated, so the snapshot need not be of one moment.
  *
  * <p>Uses {@code changes}, and the export of {@code migration}. Start reading at {@link
- * io.ringtail.server.psync.FollowerRun}.
+ * io.ringtail.server.psync.FollowerRun}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.psync;

@@ -2,10 +2,12 @@ package io.ringtail.server.backup;
 
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.io.LocalFileSystem;
+import io.ringtail.server.backup.BackupPlace.Purpose;
 import io.ringtail.server.command.backup.Backup;
 import io.ringtail.server.command.backup.BackupFile;
 import io.ringtail.server.data.NodeFile;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +23,11 @@ import java.util.function.Consumer;
  */
 public record BackupDirectory(Path path, Duration patience) implements BackupPlace {
     static final FileSystem FILES = new LocalFileSystem();
+
+    /** A directory whose writer does not wait for another. */
+    public BackupDirectory(Path path) {
+        this(path, Duration.ZERO);
+    }
 
     Path files() {
         return path.resolve("files");

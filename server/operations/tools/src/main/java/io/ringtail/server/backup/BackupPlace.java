@@ -44,7 +44,9 @@ public interface BackupPlace extends Closeable {
     /** @deprecated for programs of 0.3.0; see {@link #catalog} */
     @Deprecated
     default List<io.ringtail.server.backup.Backup> backups() throws IOException {
-        return catalog().readable().stream().map(io.ringtail.server.backup.Backup::new).toList();
+        return catalog().readable().stream()
+                .map(io.ringtail.server.backup.Backup::new)
+                .toList();
     }
 
     /** Throws if there is no backup, as in a place whose name is mistyped. */

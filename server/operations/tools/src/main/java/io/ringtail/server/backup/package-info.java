@@ -4,7 +4,7 @@
  * Backups lie in a directory or in a bucket of S3: see {@link io.ringtail.server.backup.BackupPlace}.
  *
  * <p>Uses the engine, the topology, {@code remote} and {@code tls}.
- * Start reading at {@link io.ringtail.server.backup.BackupRun}.
+ * Start reading at {@link io.ringtail.server.backup.BackupRun}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.backup;

@@ -11,7 +11,9 @@ import io.ringtail.server.job.JobState.Wait;
 import io.ringtail.server.job.transaction.SplitTransaction;
 
 /** In a cluster an event loop finds a job's place. A worker only reads, and waits for the replicas itself. */
-record ClusterDriver(Execution execution, LocalRuns local, JobPlacement placement, JobRoutes routes, BusySlots busySlots) implements JobDriver {
+record ClusterDriver(
+        Execution execution, LocalRuns local, JobPlacement placement, JobRoutes routes, BusySlots busySlots)
+        implements JobDriver {
     @Override
     public JobState queueAt(Job job, int slot) {
         JobState state = placement.queueAt(job, slot, false);
@@ -36,7 +38,9 @@ record ClusterDriver(Execution execution, LocalRuns local, JobPlacement placemen
         if (LocalRuns.mayWait(job)) {
             return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;
         }
-        return execution.mayBlock() ? local.runHere(job, job.origin(), reply) : placement.run(job, reply, Followers.NONE);
+        return execution.mayBlock()
+                ? local.runHere(job, job.origin(), reply)
+                : placement.run(job, reply, Followers.NONE);
     }
 
     private boolean isReadOfBusySlot(Job job) {

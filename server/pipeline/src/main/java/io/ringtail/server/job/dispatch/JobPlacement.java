@@ -42,7 +42,6 @@ import io.ringtail.server.session.Tracker;
  */
 final class JobPlacement {
 
-
     /** How long a leader is waited for that may be running a command in the background. A silent link ends sooner. */
     private static final long LONG_COMMAND_MILLIS = 3_600_000;
 

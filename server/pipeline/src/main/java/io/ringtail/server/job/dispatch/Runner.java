@@ -174,9 +174,12 @@ final class Runner implements StepRunner {
         }
         if (command.has(CommandFlag.WRITE) || job.queued() != null || command.has(CommandFlag.SCRIPT)) {
             boolean isBrief = !execution.mayBlock() && !job.findings().has(Finding.IN_BACKGROUND);
-            return isBrief && job.tracker() == null && needsNoStaging(command) ? Access.PLAIN_WRITE : Access.STAGED_WRITE;
+            return isBrief && job.tracker() == null && needsNoStaging(command)
+                    ? Access.PLAIN_WRITE
+                    : Access.STAGED_WRITE;
         }
-        boolean keepsWritersOut = command.has(CommandFlag.EXCLUSIVE) || job.client().findings().isOvertaken();
+        boolean keepsWritersOut =
+                command.has(CommandFlag.EXCLUSIVE) || job.client().findings().isOvertaken();
         return keepsWritersOut ? Access.EXCLUSIVE_READ : Access.UNLOCKED_READ;
     }
 

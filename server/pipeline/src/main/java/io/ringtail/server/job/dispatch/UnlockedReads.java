@@ -45,8 +45,7 @@ record UnlockedReads(Call call, Execution execution) {
         }
         if (!execution.readCheck.areVersionsUnchanged() || execution.readCheck.hasPointerMoved()) {
             // Only an event loop can borrow the locks of the keys that patterns name.
-            boolean needsLoop =
-                    execution.isDistributed() && job.command().has(CommandFlag.READS_BY_PATTERN);
+            boolean needsLoop = execution.isDistributed() && job.command().has(CommandFlag.READS_BY_PATTERN);
             if (needsLoop) {
                 job.findings().lockReads();
             } else {

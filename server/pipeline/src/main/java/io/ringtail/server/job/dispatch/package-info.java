@@ -3,7 +3,7 @@
  * its handlers and commits the changes. Uses {@code job.run}, {@code job.script}, {@code job.transaction} and {@code
  * job.parts}, and no family of commands.
  *
- * <p>Start at {@link io.ringtail.server.job.dispatch.Dispatcher}.
+ * <p>Start at {@link io.ringtail.server.job.dispatch.Dispatcher}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.job.dispatch;

@@ -4,7 +4,7 @@
  * client's node combines their bytes into {@link AggregateResult}.
  *
  * <p>It may use {@code argument}, {@code expression}, {@code content}, {@code error} and {@code protocol}. Read
- * {@link AggregatePlan} first.
+ * {@link AggregatePlan} first. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.search.aggregate;

@@ -1,7 +1,7 @@
 /**
  * The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.TAGVALS and FT.INFO. Each is answered by one or more
  * nodes, and the client's node combines the answers. It may use all other packages of this module, and the module
- * {@code protocol}. Read {@link Inquiry} first.
+ * {@code protocol}. Read {@link Inquiry} first. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.search.inquiry;

@@ -1,7 +1,7 @@
 /**
  * What FT.CREATE and FT.ALTER say about an index. It may use {@code argument}, {@code content}, {@code error},
  * {@code expression}, {@code text} and {@code vector}, and loads no class of Lucene. Read {@link IndexDefinition}
- * first.
+ * first. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.search.schema;

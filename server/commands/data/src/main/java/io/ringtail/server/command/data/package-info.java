@@ -3,7 +3,7 @@
  * {@code DataView}; it knows neither nodes nor threads.
  *
  * <p>Uses {@code command}, {@code command.dump}, records and {@code cluster.execution}.
- * Start reading at {@link io.ringtail.server.command.data.StringCommands}.
+ * Start reading at {@link io.ringtail.server.command.data.StringCommands}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.command.data;

@@ -1,6 +1,6 @@
 /**
  * Count-min sketches. Uses {@code command}, {@code command.module} and {@code collection}. Start at {@link
- * io.ringtail.server.command.cms.OpenCountMin}.
+ * io.ringtail.server.command.cms.OpenCountMin}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.command.cms;

@@ -10,6 +10,7 @@
  * </ol>
  *
  * Uses {@code command}, {@code collection} and its own {@code regex}. Start at {@link io.ringtail.server.command.json.JsonType}.
+ * Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.command.json;

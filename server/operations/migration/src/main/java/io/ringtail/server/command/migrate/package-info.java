@@ -3,7 +3,7 @@
  * in {@code server.migration}.
  *
  * <p>Uses {@code remote}, dumps and the services. Start reading at {@link
- * io.ringtail.server.command.migrate.MigrateCommand}.
+ * io.ringtail.server.command.migrate.MigrateCommand}. Internal to Ringtail.
  */
 @NullMarked
 package io.ringtail.server.command.migrate;
