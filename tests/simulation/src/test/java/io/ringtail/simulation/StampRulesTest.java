@@ -320,4 +320,23 @@ final class StampRulesTest {
             return reply + " " + stage.insist(B, "GET " + keys.getFirst());
         });
     }
+
+    @Test
+    void afterAClearingAReadRepairAheadOfItsProposalNeedsNoComparison() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(A).getFirst();
+            assertThat(stage.insist(A, "FLUSHALL")).isEqualTo("OK");
+            stage.awaitSync();
+            assertThat(stage.insist(A, "HSET " + key + " field 1")).isEqualTo("1");
+            stage.awaitSync();
+            stage.holdUpComparisons(true);
+            stage.cut(A, C, true);
+            assertThat(stage.ask(A, "HSET " + key + " field 2")).isEqualTo("0");
+            assertThat(stage.ask(C, "HGET " + key + " field")).isEqualTo("2");
+            stage.cut(A, C, false);
+            stage.pass(3000);
+
+            assertThat(stage.ask(C, "INFO cluster")).contains("cluster_slots_out_of_sync:0");
+        }
+    }
 }

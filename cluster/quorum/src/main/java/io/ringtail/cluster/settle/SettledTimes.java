@@ -145,7 +145,9 @@ public final class SettledTimes implements TombstoneRule {
      * of a key of which it holds no value, was superseded by something that has been forgotten since: a tombstone is
      * void then, and taken for accepted, a value is refused. The caller holds the write lock.
      */
-    public Acceptance acceptCopy(StoreSession session, Key key, Record record, boolean mayBlock) throws IOException {
+    public Acceptance acceptCopy(StoreSession session, Key key, Record copy, boolean mayBlock) throws IOException {
+        // A clearing that this store knows is no news. Stored in the record, it would take the slot out of sync.
+        Record record = copy.withoutClearing(session.floor(key.database()));
         long whole = byPartition.whole(key.token());
         if (record.isEmpty() || !isThrough(record.writtenHlc(), whole)) {
             return accept(session, key, record, whole, mayBlock);

@@ -102,6 +102,8 @@ public final class ProposalStamps {
     public void stored(Key key, Record record) {
         if (meetsStrays && layout.of(key) instanceof SlotStamp slot) {
             slot.arrived(Stamps.hash(key, record));
+            // A leader that has read at a quorum proposes the last clearing too, and a repair has left that out.
+            slot.arrived(Stamps.hash(key, record.withoutClearing(Long.MAX_VALUE)));
         }
     }
 

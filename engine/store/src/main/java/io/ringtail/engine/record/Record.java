@@ -183,6 +183,21 @@ public final class Record extends CollectionRecord {
         return this;
     }
 
+    /**
+     * Replicas tell of a clearing by a floor in each causal record that they give out. Returns a copy without such a
+     * floor if the clearing was no later than a time; otherwise this record.
+     */
+    public Record withoutClearing(long throughHlc) {
+        if (!causal) {
+            return this;
+        }
+        Context seen = state().context;
+        boolean tellsOfClearing = seen.isFloor(seen.floorHlc, -1)
+                && Long.compareUnsigned(seen.floorHlc, throughHlc) <= 0
+                && Long.compareUnsigned(maxHlc(), seen.floorHlc) > 0;
+        return tellsOfClearing ? new Record().copyOf(this).forgetThrough(seen.floorHlc) : this;
+    }
+
     /** Makes this record hide everything up to a version, in itself and in any record that it is merged into. */
     public Record hideAllThrough(long floorHlc, long floorActor) {
         Causal floor = room().theirs.clear();
