@@ -25,10 +25,16 @@ final class LogRewrite {
     /** Bytes that are copied under the write lock at a time, and the largest value that is. */
     private static final int BATCH_BYTES = 128 << 10;
 
+    /** The most bytes that are copied between two syncs. */
+    private static final long UNSYNCED_BYTES_MAX = 4 << 20;
+
     private final StoreContext context;
     private final TableInstaller installer;
     private final CommitLog log;
     private final MemtableHandle active;
+    private final long loggedBefore;
+    private long copiedBytes;
+    private long syncedBytes;
 
     /** The caller holds a view with that memtable, and no full one. */
     LogRewrite(StoreContext context, TableInstaller installer, MemtableHandle active) {
@@ -36,6 +42,7 @@ final class LogRewrite {
         this.installer = installer;
         this.log = context.log().commitLog();
         this.active = active;
+        loggedBefore = log.appendedBytes();
     }
 
     /** Returns false if the memtable has to be flushed instead. */
@@ -80,10 +87,23 @@ final class LogRewrite {
                 if (batch.size() >= BATCH_BYTES && !add(batch)) {
                     return false;
                 }
+                maybeAwaitDisk();
             }
             return add(batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();
+        }
+    }
+
+    /**
+     * Copies come faster than a disk takes them, and clients are throttled when syncs fall behind. So the rewrite waits
+     * for the disk itself. It hurries only while clients log more than it does, or the log would outgrow its bound.
+     */
+    private void maybeAwaitDisk() throws IOException {
+        long stepBytes = Math.min(UNSYNCED_BYTES_MAX, context.options().memtableBytes() / 8);
+        if (copiedBytes - syncedBytes >= stepBytes && log.appendedBytes() - loggedBefore <= 2 * copiedBytes) {
+            syncedBytes = copiedBytes;
+            log.sync();
         }
     }
 
@@ -93,6 +113,7 @@ final class LogRewrite {
             if (!canRun()) {
                 return false;
             }
+            copiedBytes += batch.size();
             log.addAll(batch);
         } finally {
             context.writeLock().unlock();

@@ -88,6 +88,23 @@ final class LogRewriteTest {
     }
 
     @Test
+    void aLargeRewriteIsSyncedStepByStep() throws IOException {
+        store.close();
+        store = Store.open(options.withSizes(4 << 20, 1 << 10, 1 << 20, 8 << 20), StoreListener.NONE);
+        long mostSyncs = 0;
+        for (int i = 0; i < 3000; i++) {
+            Key key = key(i % 200);
+            write(session -> session.merge(key, value(15_000)));
+            long before = store.statistics().logSyncs();
+            store.runMaintenance();
+            mostSyncs = Math.max(mostSyncs, store.statistics().logSyncs() - before);
+        }
+
+        assertThat(store.statistics().tableCount()).isZero();
+        assertThat(mostSyncs).as("syncs for 3 MB of copies").isGreaterThan(5);
+    }
+
+    @Test
     void aMemtableWithPatchesIsFlushedInstead() throws IOException {
         write(session -> {
             session.merge(key(1), value(5000));
