@@ -64,7 +64,9 @@ final class LoopClients {
         }
 
         void send(Channel channel) {
-            awaited = System.nanoTime() - run.stopNanos >= 0 ? 0 : (int) Math.min(run.pipeline, run.unsent);
+            // On a busy machine a short run may be over before its clients have connected. It still needs a reply.
+            boolean isOver = run.answeredCount > 0 && System.nanoTime() - run.stopNanos >= 0;
+            awaited = isOver ? 0 : (int) Math.min(run.pipeline, run.unsent);
             run.unsent -= awaited;
             if (awaited > 0) {
                 ByteBuffer requests = client.next(awaited);
