@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.hint.ManualLoop;
+import io.ringtail.engine.KeyListener;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
@@ -23,6 +24,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +41,7 @@ class KeyWatchTest implements KeyWatch.Listener {
     private final List<String> expected = new ArrayList<>();
     private final List<String> optional = new ArrayList<>();
     private boolean wantsOverwritten;
+    private Runnable beforeSweepReads = () -> {};
 
     private long nowMillis() {
         return START_MILLIS + loop.nanoTime() / 1_000_000;
@@ -91,6 +95,67 @@ class KeyWatchTest implements KeyWatch.Listener {
         assertThat(expired).containsExactlyInAnyOrderElementsOf(expected);
     }
 
+    @Test
+    void anExpiryIsReportedAlthoughTheSweepReadsTheNextWriteBeforeTheWatchHearsOfIt() throws Exception {
+        wantsOverwritten = true;
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(new SimulatedFileSystem())
+                .withoutThreads()
+                .withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20);
+        long endMillis = START_MILLIS + 1000;
+        try (Store store = Store.open(options, StoreListener.NONE)) {
+            set(store, endMillis);
+            HeldWrite held = new HeldWrite();
+            store.addKeyListener(held);
+            new KeyWatch(store, this::nowMillis, loop, 1 << 20, this).start();
+            Thread writer = new Thread(() -> set(store, 0));
+            beforeSweepReads = () -> {
+                writer.start();
+                held.awaitMerge();
+            };
+
+            loop.pass(1000 + SWEEP_MILLIS);
+            writer.join();
+        }
+        assertThat(expired).containsExactly("k at " + endMillis);
+    }
+
+    /** Keeps a merged write from the later listeners, until the test's thread waits for the writer or its lock. */
+    private static final class HeldWrite implements KeyListener {
+        private final Thread sweeper = Thread.currentThread();
+        private final CompletableFuture<Boolean> merged = new CompletableFuture<>();
+        private final AtomicBoolean isSweeping = new AtomicBoolean();
+
+        void awaitMerge() {
+            isSweeping.set(merged.join());
+        }
+
+        @Override
+        public void changed(Key key, Record written) {
+            merged.complete(true);
+            while (!isSweeping.get() || sweeper.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
+            }
+        }
+
+        @Override
+        public void changedInPlace(Key key, long hlc, long actor) {}
+
+        @Override
+        public void cleared(int database) {}
+    }
+
+    private void set(Store store, long endMillis) {
+        byte[] name = {'k'};
+        Record value = new Record().setValue(clock.tick(nowMillis()), 1, endMillis, name, 0, 1);
+        store.writeLock().lock();
+        try (StoreSession data = store.session()) {
+            data.merge(new Key().set(0, name), value);
+        } finally {
+            store.writeLock().unlock();
+        }
+    }
+
     private void write(Store store, int key, Random random) {
         Long before = ends.remove(key);
         if (before != null && before <= nowMillis()) {
@@ -119,6 +184,12 @@ class KeyWatchTest implements KeyWatch.Listener {
         assertThat(expiry.kind()).isEqualTo(Expiry.Kind.KEY);
         assertThat(nowMillis()).isBetween(endMillis, endMillis + SWEEP_MILLIS);
         expired.add(new String(key.userKey(), StandardCharsets.US_ASCII) + " at " + endMillis);
+    }
+
+    @Override
+    public boolean awaitsWriters(Key key) {
+        beforeSweepReads.run();
+        return false;
     }
 
     @Override
