@@ -210,6 +210,19 @@ class BoundedReplayTest implements Patience, StoreListener {
     }
 
     @Test
+    void aSlowStepOfAWriteBackEndsEarly() throws IOException {
+        open(4 << 20);
+        store.writeLock().runLocked(() -> IntStream.range(0, 1000).forEach(number -> put(number, 300)));
+        long ignored = store.append();
+        long bytesBefore = store.statistics().logBytesWritten();
+        nanosPerReading = 10_000_000;
+
+        assertThat(store.residents().maintain(false, true)).isEqualTo(Maintenance.URGENT);
+
+        assertThat(store.statistics().logBytesWritten() - bytesBefore).isBetween(1L, 64L << 10);
+    }
+
+    @Test
     void aStartTellsItsProgressAndThenTakesWrites() throws IOException {
         open(4 << 20);
         write(2000, number -> put(number, 1000));
