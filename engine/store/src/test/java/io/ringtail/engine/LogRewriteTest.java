@@ -10,6 +10,7 @@ import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,28 @@ final class LogRewriteTest {
 
         assertThat(store.statistics().tableCount()).isZero();
         assertThat(mostSyncs).as("syncs for 3 MB of copies").isGreaterThan(5);
+    }
+
+    @Test
+    void aRewriteLeavesTheNextSegmentReadyForWriters() throws IOException {
+        store.close();
+        store = Store.open(options.withSizes(4 << 20, 1 << 10, 1 << 20, 256 << 10), StoreListener.NONE);
+        long copiedBytes = 0;
+        for (int i = 0; copiedBytes < 512 << 10; i++) {
+            assertThat(i).as("writes until the log is rewritten").isLessThan(3000);
+            Key key = key(i % 40);
+            write(session -> session.merge(key, value(15_000)));
+            long before = store.statistics().logBytesWritten();
+            store.runMaintenance();
+            copiedBytes = store.statistics().logBytesWritten() - before;
+        }
+        Path log = options.directory().resolve("log");
+        List<Path> segments = options.fileSystem().list(log);
+
+        // The work of the log's own thread comes first here, and would make a segment that is missing.
+        store.runMaintenance();
+
+        assertThat(options.fileSystem().list(log)).isNotEmpty().isSubsetOf(segments);
     }
 
     @Test
