@@ -129,6 +129,23 @@ class ShownReadsTest {
     }
 
     @Test
+    void onlyAKeyThatAQuorumLacksIsAnnouncedAsMissed() throws IOException {
+        try (WireClient listener = new WireClient(cluster.port(BEHIND))) {
+            assertThat(reader.text("CONFIG", "SET", "notify-keyspace-events", "Em")).isEqualTo("OK");
+            assertThat(text(listener.call("SUBSCRIBE", "__keyevent@0__:keymiss"))).startsWith("[subscribe");
+            cut();
+            assertThat(writer.text("SET", "unseen", "new")).isEqualTo("OK");
+
+            assertThat(pipeline("GET unseen")).containsExactly("new");
+            assertThat(pipeline("GET absent")).containsExactly("(nil)");
+
+            assertThat(text(listener.receive())).endsWith("absent]");
+        } finally {
+            assertThat(reader.text("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("OK");
+        }
+    }
+
+    @Test
     void aWriteBehindAReadIsNotSeenByIt() throws IOException {
         String r2 = keyNotFirstAt(WRITER, WRITER, "r2.");
         String r3 = keyNotFirstAt(WRITER, WRITER, "r3.");

@@ -22,6 +22,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
@@ -111,7 +112,7 @@ final class JobPlacement {
         if (!describeScripts(job)) {
             return Wait.POSTPONED;
         }
-        if (!command.has(CommandFlag.READONLY) || command.has(CommandFlag.NO_MULTI)) {
+        if (!command.has(CommandFlag.READONLY) || command.has(CommandFlag.NO_MULTI) || announcesMisses()) {
             client.reply.forbidShowing();
         }
         if (!writes && findings.isOvertaken()) {
@@ -125,6 +126,11 @@ final class JobPlacement {
             return beginRead(job);
         }
         return beginWrite(job, followers);
+    }
+
+    /** An unconfirmed read may have to run again, and its event could not be taken back. */
+    private boolean announcesMisses() {
+        return runner.services.messaging().eventFlags().indexOf(KeyEvent.KEYMISS.kind()) >= 0;
     }
 
     /** Until earlier writes have ended, no store shows a clearing, and nobody counts the copies of a write. */
