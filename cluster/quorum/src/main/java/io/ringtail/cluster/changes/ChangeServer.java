@@ -83,11 +83,8 @@ public final class ChangeServer {
     private <A> A answer(Question<A> question, boolean mayLackWrites, PageSource source) {
         try {
             ChangePage page = source.read();
-            ChangePage.End end = page.end();
-            lastEnd = end;
-            return question.answer(
-                    new PageHeader(end.watchVersion(), mayLackWrites, page.isBroken(), page.next(), end.position()),
-                    page);
+            lastEnd = page.end();
+            return question.answer(PageHeader.of(page, mayLackWrites), page);
         } catch (IOException | UncheckedIOException e) {
             return question.refusal("the replica cannot list its changes: " + e.getMessage());
         }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A reader's place in one member's change list. A busy list would run away from a reader that waits for its present
- * end. So the reader pursues a <i>goal</i>: the end that the list had at an earlier question. Confined to one loop.
+ * end. So the reader pursues a <i>goal</i>: the end that the list had at an earlier question. One thread at a time.
  *
  * @param <Q> what the owner remembers of a question
  */

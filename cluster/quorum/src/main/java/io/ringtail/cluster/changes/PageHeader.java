@@ -2,6 +2,7 @@ package io.ringtail.cluster.changes;
 
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.engine.changes.ChangePage;
 import io.ringtail.engine.changes.ChangePosition;
 
 /**
@@ -13,6 +14,11 @@ import io.ringtail.engine.changes.ChangePosition;
  */
 public record PageHeader(
         long watchVersion, boolean mayLackWrites, boolean isBroken, ChangePosition next, ChangePosition end) {
+    public static PageHeader of(ChangePage page, boolean mayLackWrites) {
+        ChangePage.End end = page.end();
+        return new PageHeader(end.watchVersion(), mayLackWrites, page.isBroken(), page.next(), end.position());
+    }
+
     public void write(MessageWriter out) {
         out.writeLong(watchVersion).writeBoolean(mayLackWrites).writeBoolean(isBroken);
         writePosition(out, next);

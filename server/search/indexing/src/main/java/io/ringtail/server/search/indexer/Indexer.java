@@ -1,5 +1,7 @@
 package io.ringtail.server.search.indexer;
 
+import io.ringtail.cluster.changes.ListReader;
+import io.ringtail.cluster.changes.PageHeader;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transport.Loop;
@@ -102,16 +104,13 @@ public final class Indexer {
     // Guarded by this.
     private final IndexCommits commits;
     private final List<Waiter> waiters = new ArrayList<>();
-    private @Nullable ChangePosition position;
+    /** Remembers when it has asked. Null while the indexes are closed. */
+    private @Nullable ListReader<Long> list;
+
     private @Nullable PartitionScan scan;
 
     private long failedNanos;
     private long restedNanos;
-
-    /** An end of the list, and when it was seen. The lag is the age of the oldest end that is not reached yet. */
-    private ChangePosition pursued = ChangePosition.NONE;
-
-    private long pursuedNanos;
 
     /** @param loop for its clock and timers */
     public Indexer(ClusterNode node, Loop loop, Indexes catalog, KeyReaders readers, Indexing indexing, Setup setup) {
@@ -181,12 +180,13 @@ public final class Indexer {
             dismissWaiters();
             return;
         }
-        ChangePosition from = position != null ? position : commits.load();
-        ChangePage page =
-                node.store().changeList().read(commits.isClockSetBack() ? ChangePosition.NONE : from, PAGE_BYTES);
+        ListReader<Long> reading = list != null ? list : new ListReader<>(commits.load());
+        ChangePosition from = commits.isClockSetBack() ? ChangePosition.NONE : reading.position();
+        ChangePage page = node.store().changeList().read(from, PAGE_BYTES);
         arrived.forEach(waiter -> waiter.goal = page.end().position());
         apply(page, reader);
-        position = page.next();
+        long pursuedNanos = reading.pass(PageHeader.of(page, false), startNanos).after();
+        list = reading;
         Set<OpenIndex> unfinished = new HashSet<>();
         for (OpenIndex index : indexes.all()) {
             if (!index.updateDue(reader)) {
@@ -195,7 +195,7 @@ public final class Indexer {
         }
         release(page, unfinished);
         boolean hasScanned = scan(reader);
-        noteLag(page, startNanos);
+        noteLag(page, pursuedNanos);
         if (hasScanned || !page.names().isEmpty()) {
             commits.worked(loop.nanoTime() - startNanos);
         }
@@ -297,12 +297,9 @@ public final class Indexer {
         return null;
     }
 
-    private void noteLag(ChangePage page, long startNanos) {
-        if (page.isBroken() || !page.next().isBefore(pursued)) {
-            pursued = page.end().position();
-            pursuedNanos = startNanos;
-        }
-        lagNanos = page.next().isBefore(pursued) ? loop.nanoTime() - pursuedNanos : 0;
+    /** The lag is the age of the oldest end of the list that the indexer has seen and not passed. */
+    private void noteLag(ChangePage page, long pursuedNanos) {
+        lagNanos = page.next().isBefore(page.end().position()) ? loop.nanoTime() - pursuedNanos : 0;
         // Once writes are held back, they wait until the indexer has reached the end.
         if (lagNanos > LAG_NANOS_MAX && !indexing.holdsAny()) {
             indexing.holdBack(node.catalog().current().indexedPrefixes());
@@ -335,7 +332,7 @@ public final class Indexer {
 
     private void closeIndexes() {
         dismissWaiters();
-        position = null;
+        list = null;
         scan = null;
         try {
             indexes.closeAll();
@@ -357,8 +354,8 @@ public final class Indexer {
     public synchronized void close(boolean commitsFirst) {
         isClosed = true;
         try {
-            if (commitsFirst && position != null) {
-                commits.commitAll(indexes.all(), position, loop.nanoTime());
+            if (commitsFirst && list != null) {
+                commits.commitAll(indexes.all(), list.position(), loop.nanoTime());
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("the search indexes were not committed, so the next start takes longer: {}", e.getMessage());

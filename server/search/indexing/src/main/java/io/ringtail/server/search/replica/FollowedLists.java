@@ -5,7 +5,6 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
-import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
@@ -126,15 +125,14 @@ public final class FollowedLists {
         }
         Waiter waiter = new Waiter(need, ++tickets, loop.nanoTime(), told);
         waiters.add(waiter);
-        UnappliedKeys unapplied = node.leadership().local.unapplied;
-        waiter.isSettledHere = !unapplied.mayHave(0, -1);
+        links.changes().awaitEntries(areStored -> {
+            waiter.isSettledHere = areStored;
+            proceed();
+        });
         if (!waiter.isSettledHere) {
-            unapplied.await(0, -1, loop, isSettled -> {
-                waiter.isSettledHere = isSettled;
-                proceed();
-            });
+            // The other replicas are asked meanwhile.
+            proceed();
         }
-        proceed();
     }
 
     /** Its owner calls this a few times a second while there are indexes, and after each change of the topology. */
