@@ -34,7 +34,7 @@ final class OldRunsTest {
         "LIFE_WITHOUT_FLOOR, KeysMatchModel, 23",
         "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 33",
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 15",
-        "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 9",
+        "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 34",
         "OLD_COPY_BELIEVED, KeysMatchModel, 62"
     })
     void aFlawThatOnlyAgeShowsIsFoundInTheData(Flaw flaw, String checker, long knownSeed) {

@@ -53,10 +53,21 @@ public final class SeedRange {
                 finding(checker, knownSeed, seed -> Simulation.runStrict(seed, options, new RunningNodeFactory()));
     }
 
-    /** Fails unless the runs of a third of the seeds from 1 on are good. {@code ringtail.seed} chooses the third. */
+    /** 0, 1 or 2, as {@code ringtail.seed} chooses. */
+    public static int third() {
+        return Math.floorMod(Long.getLong("ringtail.seed", System.nanoTime()), 3);
+    }
+
+    /** Fails unless the runs of a {@link #third} of the seeds from 1 on are good. */
     public static void assertThirdIsGood(int seeds, LongFunction<SimulationResult> run) {
-        int third = Math.floorMod(Long.getLong("ringtail.seed", System.nanoTime()), 3);
-        SimulationResult bad = firstBad(third * seeds / 3 + 1, (third + 1) * seeds / 3, run, _ -> {});
+        assertThirdIsGood(seeds, run, _ -> {});
+    }
+
+    /** @param each told of every result, by several threads */
+    public static void assertThirdIsGood(
+            int seeds, LongFunction<SimulationResult> run, Consumer<SimulationResult> each) {
+        int third = third();
+        SimulationResult bad = firstBad(third * seeds / 3 + 1, (third + 1) * seeds / 3, run, each);
         if (bad != null) {
             throw new AssertionError(bad.report());
         }

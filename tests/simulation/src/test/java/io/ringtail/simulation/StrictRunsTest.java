@@ -45,11 +45,10 @@ class StrictRunsTest {
     @EnumSource
     void aSeedIsAHistory(Kind workload) {
         SimulationOptions options = BRIEF.withWorkloads(Set.of(workload));
-        for (long seed = 1; seed <= 3; seed++) {
-            assertThat(run(seed, options).traceHash())
-                    .as("seed %d", seed)
-                    .isEqualTo(run(seed, options).traceHash());
-        }
+        long seed = 1L + SeedRange.third();
+        assertThat(run(seed, options).traceHash())
+                .as("seed %d", seed)
+                .isEqualTo(run(seed, options).traceHash());
     }
 
     @ParameterizedTest

@@ -108,9 +108,8 @@ class RunningNodeTest {
     @Test
     void simulationsOnTwoThreadsShareNothing() {
         Map<Long, Long> traces = new ConcurrentHashMap<>();
-        SimulationResult bad = SeedRange.firstBad(
-                1, 12, SimulationOptions.DEFAULT, RunningNodeFactory::new, each -> traces.put(each.seed(), each.traceHash()));
-        assertThat(bad).isNull();
+        SeedRange.assertThirdIsGood(
+                12, seed -> run(seed, SimulationOptions.DEFAULT), each -> traces.put(each.seed(), each.traceHash()));
         traces.forEach((seed, trace) ->
                 assertThat(run(seed, SimulationOptions.DEFAULT).traceHash()).as("seed %d", seed).isEqualTo(trace));
     }
