@@ -1,9 +1,12 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.KeyGuard;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Source;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.record.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,4 +36,18 @@ interface Backend {
 
     /** Restarts a read whose records may not be of one moment. */
     default void endReading() {}
+
+    /** Lets go of what is fetched and locked for a client that is gone. */
+    default void release(ClientState gone) {}
+
+    /** The node that changes the collection at a key for a client; 0 for this node. */
+    default long primaryOf(ClientState client, Key key) {
+        return 0;
+    }
+
+    default Acknowledgements acknowledgements(ClientState client, Store store) {
+        return new Acknowledgements(client, store, null);
+    }
+
+    default void endTurn() {}
 }

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.execution;
 
+import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
@@ -11,6 +12,8 @@ import io.ringtail.cluster.view.Commit;
 import io.ringtail.cluster.view.KeyGuard;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Source;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.record.Key;
 
 /** An event loop of a cluster. It fetches records and locks, and commits at the replicas. Confined to the loop. */
 final class ClusterBackend implements Backend {
@@ -19,11 +22,13 @@ final class ClusterBackend implements Backend {
     final BorrowedLocks borrowed;
     final EntryCommit entries;
 
+    private final Peers peers;
     private final SnapshotCheck snapshot;
     private final ClusterCommit commit;
     private final FetchedSource source;
 
     ClusterBackend(RunContext context, Peers peers) {
+        this.peers = peers;
         fetcher = new Fetcher(context, peers);
         owners = new SlotOwners(peers);
         borrowed = new BorrowedLocks(context, peers, fetcher, owners);
@@ -62,5 +67,25 @@ final class ClusterBackend implements Backend {
     @Override
     public void endReading() {
         snapshot.end();
+    }
+
+    @Override
+    public void release(ClientState gone) {
+        fetcher.release(gone);
+    }
+
+    @Override
+    public long primaryOf(ClientState client, Key key) {
+        return owners.placesOf(client).primary(key, true);
+    }
+
+    @Override
+    public Acknowledgements acknowledgements(ClientState client, Store store) {
+        return new Acknowledgements(client, store, peers);
+    }
+
+    @Override
+    public void endTurn() {
+        fetcher.endTurn();
     }
 }

@@ -184,10 +184,9 @@ public final class Execution implements AutoCloseable {
         }
         Ring now = peers.ringView().ring();
         if (!context.isOn(now)) {
-            boolean isAlone = now.hasOnly(peers.selfId());
             context.runOn(now);
-            backend = isAlone ? standalone : shared;
-            overlay.use(backend.source(), backend.commit(), isAlone);
+            backend = now.hasOnly(peers.selfId()) ? standalone : shared;
+            overlay.use(backend.source(), backend.commit());
         }
         return isDistributed();
     }
@@ -299,9 +298,7 @@ public final class Execution implements AutoCloseable {
     public void abandon(ClientState gone) {
         gone.letGo();
         gone.endWait();
-        if (shared instanceof ClusterBackend cluster) {
-            cluster.fetcher.release(gone);
-        }
+        shared.release(gone);
     }
 
     // ---- leaders
@@ -334,6 +331,9 @@ public final class Execution implements AutoCloseable {
 
     /** Says that the command runs scripts, which may touch any key. Between {@link #enter} and {@link #admit}. */
     public void guardKeys() {
+        if (backend instanceof WorkerBackend) {
+            throw new IllegalStateException("only an event loop of a cluster can borrow the locks of a script");
+        }
         overlay.guard(backend.guardOfScripts(node.claims));
         if (client().findings().isLong()) {
             attach(client().suspend(node.claims, () -> node.stopClock(client().findings()), isDistributed()));
@@ -375,9 +375,7 @@ public final class Execution implements AutoCloseable {
 
     /** The node that changes the collection at a key for a client; 0 for this node. Throws if none can be reached. */
     public long primaryOf(ClientState of, Key key) {
-        return shared instanceof ClusterBackend cluster
-                ? cluster.owners.placesOf(of).primary(key, true)
-                : 0;
+        return shared.primaryOf(of, key);
     }
 
     // ---- ahead of a command
@@ -401,7 +399,7 @@ public final class Execution implements AutoCloseable {
     // ---- after commands
 
     public Acknowledgements acknowledgements() {
-        return new Acknowledgements(client(), node.store, shared instanceof ClusterBackend ? peers : null);
+        return shared.acknowledgements(client(), node.store);
     }
 
     /** Whether so much waits for other nodes that this loop's clients should not be read from for a while. */
@@ -425,9 +423,7 @@ public final class Execution implements AutoCloseable {
                 changed.get(i).logged(storeCommit.loggedPosition());
             }
             changed.clear();
-            if (shared instanceof ClusterBackend cluster) {
-                cluster.fetcher.endTurn();
-            }
+            shared.endTurn();
         }
     }
 

@@ -21,9 +21,9 @@ sealed interface CommitWay {
     /**
      * The entries change nothing. A majority only confirms their terms and their reads.
      *
-     * @param answersAhead whether one follower makes the majority, and so may answer its own clients
+     * @param needsOneFollower whether one follower makes the majority, and so may answer its own clients
      */
-    record Check(boolean answersAhead) implements CommitWay {}
+    record Check(boolean needsOneFollower) implements CommitWay {}
 
     /**
      * Among three replicas the proposer and any other are a majority. So a follower that accepts the entries knows that
@@ -70,7 +70,12 @@ sealed interface CommitWay {
         };
     }
 
+    /** Whether a follower that accepts the entries may answer its own clients. */
     default boolean answersAhead() {
-        return this instanceof Quick;
+        return switch (this) {
+            case Check(boolean needsOneFollower) -> needsOneFollower;
+            case Quick _ -> true;
+            case TwoPhase _, Resend _ -> false;
+        };
     }
 }

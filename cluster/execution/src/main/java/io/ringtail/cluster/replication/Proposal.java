@@ -42,14 +42,15 @@ final class Proposal {
      * </pre>
      */
     enum State {
+        /** In the proposer's log: the model's {@code open}. */
         PROPOSED,
         /** The model's {@code committed(e)}. Entries without changes end here. */
         COMMITTED,
         /** The model's {@code majority(stored)}, reached with the replicas' own copies. */
         STORED,
-        /** The model's {@code isResent}: the records travel as ordinary writes. */
+        /** The records travel as ordinary writes. The model has this step at a candidate, as {@code isResent}. */
         RESENT,
-        /** The entries are void, or left to the next leader. */
+        /** The entries are void, or left to the next leader. In the model their proposer stands still. */
         ABANDONED
     }
 

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.store;
 
 import io.ringtail.cluster.view.Commit;
+import io.ringtail.cluster.view.CommitTiming;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.WriteRefusedException;
@@ -37,6 +38,16 @@ public final class StoreCommit implements Commit {
         this.data = data;
         this.source = source;
         this.section = section;
+    }
+
+    @Override
+    public boolean isStandalone() {
+        return true;
+    }
+
+    @Override
+    public CommitTiming earliestTiming(boolean isGuarded) {
+        return isGuarded ? CommitTiming.STAGED : CommitTiming.AT_ONCE;
     }
 
     @Override

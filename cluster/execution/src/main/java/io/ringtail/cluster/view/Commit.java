@@ -14,6 +14,16 @@ import org.jspecify.annotations.Nullable;
  * the same exclusive section, and never restart the command. Confined to its thread.
  */
 public interface Commit extends ChangeSink {
+    /** Whether the node has no others, so that its store has all there is of each key. */
+    default boolean isStandalone() {
+        return false;
+    }
+
+    /** For a command that neither fails nor needs anything new after its first change. */
+    default CommitTiming earliestTiming(boolean isGuarded) {
+        return CommitTiming.SOLE_UNSTAGED;
+    }
+
     /** Throws unless the key can be written now. Null stands for all keys of a database. */
     void check(@Nullable Key key);
 

@@ -1,7 +1,7 @@
 package io.ringtail.cluster.view;
 
 /** When the changes of the running command leave its {@code Overlay}. */
-enum CommitTiming {
+public enum CommitTiming {
     /** At its end, or earlier if the {@link Commit} has no room for them. */
     STAGED,
     /** At its end while they fit into memory, because a later write of its transaction may fail the whole. */

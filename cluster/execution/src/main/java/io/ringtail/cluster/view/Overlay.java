@@ -46,7 +46,6 @@ public final class Overlay implements RecordSink {
     private @Nullable ReadVersions versions;
     private Source source;
     private Commit commit;
-    private boolean isAlone = true;
     private CommitTiming timing = CommitTiming.STAGED;
     private boolean hasCommitted;
 
@@ -65,14 +64,13 @@ public final class Overlay implements RecordSink {
         this.commit = commit;
     }
 
-    public void use(Source from, Commit to, boolean alone) {
-        if (isAlone) {
+    public void use(Source from, Commit to) {
+        if (isAlone()) {
             // What was committed while the node was alone belongs into its store.
             saveDeferred();
         }
         source = from;
         commit = to;
-        isAlone = alone;
     }
 
     public CriticalSection section() {
@@ -96,7 +94,7 @@ public final class Overlay implements RecordSink {
     }
 
     public boolean isAlone() {
-        return isAlone;
+        return commit.isStandalone();
     }
 
     public boolean hasCommitted() {
@@ -118,9 +116,7 @@ public final class Overlay implements RecordSink {
     public void admit(boolean readsFirst, @Nullable KeyGuard others) {
         guard = guard == null ? others : guard;
         if (timing != CommitTiming.HELD) {
-            CommitTiming earliest =
-                    !isAlone ? CommitTiming.SOLE_UNSTAGED : guard == null ? CommitTiming.AT_ONCE : CommitTiming.STAGED;
-            timing = readsFirst ? earliest : CommitTiming.STAGED;
+            timing = readsFirst ? commit.earliestTiming(guard != null) : CommitTiming.STAGED;
         }
     }
 
@@ -138,7 +134,7 @@ public final class Overlay implements RecordSink {
     }
 
     public boolean mayCommitEarly() {
-        return isAlone && !staysStaged();
+        return isAlone() && !staysStaged();
     }
 
     /** Keeps a worker from committing early while the changes fit into memory, unless it has done so already. */
@@ -213,7 +209,7 @@ public final class Overlay implements RecordSink {
         } else {
             changes.read(key, into, part, source);
         }
-        if (isAlone) {
+        if (isAlone()) {
             section.checkExpiry(key, into);
         }
         if (versions != null) {
@@ -463,7 +459,7 @@ public final class Overlay implements RecordSink {
         }
         if (changes.count() > 0) {
             hasCommitted = true;
-            if (changes.hasPages() && !isAlone) {
+            if (changes.hasPages()) {
                 commit.withPages(() -> changes.commit(commit));
             } else {
                 changes.commit(commit);

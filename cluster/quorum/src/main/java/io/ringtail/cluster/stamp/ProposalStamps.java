@@ -103,7 +103,10 @@ public final class ProposalStamps {
         if (meetsStrays && layout.of(key) instanceof SlotStamp slot) {
             slot.arrived(Stamps.hash(key, record));
             // A leader that has read at a quorum proposes the last clearing too, and a repair has left that out.
-            slot.arrived(Stamps.hash(key, record.withoutClearing(Long.MAX_VALUE)));
+            Record repaired = record.withoutClearing(Long.MAX_VALUE);
+            if (repaired != record) {
+                slot.arrived(Stamps.hash(key, repaired));
+            }
         }
     }
 

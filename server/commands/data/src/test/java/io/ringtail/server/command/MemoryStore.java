@@ -86,6 +86,6 @@ public final class MemoryStore implements AutoCloseable {
 
     /** Puts something between commands and the store of a node alone, so that a test can inject faults there. */
     public static void intercept(Execution execution, UnaryOperator<Source> source, UnaryOperator<Commit> commit) {
-        execution.overlay.use(source.apply(execution.overlay.source()), commit.apply(execution.overlay.commit()), true);
+        execution.overlay.use(source.apply(execution.overlay.source()), commit.apply(execution.overlay.commit()));
     }
 }
