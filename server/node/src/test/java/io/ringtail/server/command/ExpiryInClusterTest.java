@@ -110,6 +110,14 @@ class ExpiryInClusterTest {
     }
 
     @Test
+    void aReaderIsToldOfAnExpiryThatWasSetBeforeItBeganToWait() throws IOException {
+        RespSocket reader = clients.open(cluster.port(1), "XGROUP CREATE doomed g $ MKSTREAM", "PEXPIRE doomed 1500");
+
+        assertThat(reader.ask("XREADGROUP GROUP g c BLOCK 20000 STREAMS doomed >"))
+                .startsWith("-NOGROUP");
+    }
+
+    @Test
     void keysThatExpireBeforeAStoppedNodeCountsAsDownAreHeard() throws IOException {
         try (LocalCluster own = LocalCluster.start(directory.resolve("own"), 3, SETTINGS)) {
             RespSocket listener = clients.open(

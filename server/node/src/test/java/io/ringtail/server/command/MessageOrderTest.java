@@ -297,6 +297,19 @@ class MessageOrderTest {
         assertHeard(listeners, steps);
     }
 
+    /** Only under the key's lock is a write ahead of the next one at the node that reports the expiry. */
+    @Test
+    void anUnheardWriteThatSetsAnExpiryIsOrdered() throws IOException {
+        listeners("Kxl");
+        RespSocket writer = clients.open(cluster.port(1));
+
+        assertThat(writer.ask("RT.TRACE SET sloppy:lasting v")).startsWith("[OK").doesNotContain("read ended");
+        assertThat(writer.ask("RT.TRACE SET sloppy:lasting v EX 600"))
+                .as("a write under the lock reads its key first")
+                .startsWith("[OK")
+                .contains("read ended");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"strict:", "sloppy:"})
     void anInvalidationIsAheadOfAllThatFollowsTheReplyToItsWrite(String keyspace) throws IOException {
