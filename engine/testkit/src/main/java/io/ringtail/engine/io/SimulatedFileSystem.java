@@ -62,7 +62,6 @@ public final class SimulatedFileSystem implements FileSystem {
         ANY_SECTORS
     }
 
-    private final Object lock = new Object();
     private final NavigableMap<Path, SimulatedInode> files = new TreeMap<>();
     private final NavigableMap<Path, SimulatedInode> durableFiles = new TreeMap<>();
     private final Map<Path, List<NameChange>> unsyncedNames = new LinkedHashMap<>();
@@ -87,70 +86,52 @@ public final class SimulatedFileSystem implements FileSystem {
     // ---- bad luck
 
     /** The disk has room for so many bytes. */
-    public void capacity(long bytes) {
-        synchronized (lock) {
-            capacity = bytes;
-        }
+    public synchronized void capacity(long bytes) {
+        capacity = bytes;
     }
 
     /**
      * The {@code k}-th call of the kind from now on, counted from 1, fails; a write that fails does a part first, see
      * below.
      */
-    public void failCall(Operation operation, long k, IOException failure) {
-        synchronized (lock) {
-            failures.computeIfAbsent(operation, o -> new HashMap<>()).put(calls.getOrDefault(operation, 0L) + k, failure);
-        }
+    public synchronized void failCall(Operation operation, long k, IOException failure) {
+        failures.computeIfAbsent(operation, o -> new HashMap<>()).put(calls.getOrDefault(operation, 0L) + k, failure);
     }
 
     /** From now on every call of the kind fails, until {@link #heal}. */
-    public void failAll(Operation operation, IOException failure) {
-        synchronized (lock) {
-            lastingFailures.put(operation, failure);
-        }
+    public synchronized void failAll(Operation operation, IOException failure) {
+        lastingFailures.put(operation, failure);
     }
 
     /** No failures any more. Syncs do not lie any more. */
-    public void heal() {
-        synchronized (lock) {
-            failures.clear();
-            lastingFailures.clear();
-            syncsLie = false;
-        }
+    public synchronized void heal() {
+        failures.clear();
+        lastingFailures.clear();
+        syncsLie = false;
     }
 
     /** A write that fails writes so many bytes before it does (fewer when it has no more). */
-    public void bytesOfFailedWrite(int bytes) {
-        synchronized (lock) {
-            bytesOfFailedWrite = bytes;
-        }
+    public synchronized void bytesOfFailedWrite(int bytes) {
+        bytesOfFailedWrite = bytes;
     }
 
     /** Whether syncs, of files and of directories, say that they have done what they have not. */
-    public void syncsLie(boolean lie) {
-        synchronized (lock) {
-            syncsLie = lie;
-        }
+    public synchronized void syncsLie(boolean lie) {
+        syncsLie = lie;
     }
 
     /** The power fails at the {@code k}-th change of the disk from now on, counted from 1; see {@link #changes}. */
-    public void cutPowerAtChange(long k) {
-        synchronized (lock) {
-            cutAtChange = changes + k;
-        }
+    public synchronized void cutPowerAtChange(long k) {
+        cutAtChange = changes + k;
     }
 
     /** How many calls so far changed, or should have changed, the disk. */
-    public long changes() {
-        synchronized (lock) {
-            return changes;
-        }
+    public synchronized long changes() {
+        return changes;
     }
 
-    public long calls(Operation operation) {
-        synchronized (lock) {
-            return calls.getOrDefault(operation, 0L);
-        }
+    public synchronized long calls(Operation operation) {
+        return calls.getOrDefault(operation, 0L);
     }
 
     /** {@link #powerCut(RandomGenerator, Loss)} with {@link Loss#TAIL}. */
@@ -159,124 +140,108 @@ public final class SimulatedFileSystem implements FileSystem {
     }
 
     /** Cuts the power and puts it on again: open files are gone, and so is a random part of what was not synced. */
-    public void powerCut(RandomGenerator random, Loss loss) {
-        synchronized (lock) {
-            for (List<NameChange> names : unsyncedNames.values()) {
-                int kept = random.nextInt(names.size() + 1);
-                names.subList(0, kept).forEach(this::makeDurable);
-            }
-            unsyncedNames.clear();
-            Set<SimulatedInode> seen = new HashSet<>();
-            for (SimulatedInode inode : durableFiles.values()) {
-                if (seen.add(inode)) {
-                    if (loss == Loss.TAIL) {
-                        inode.powerCut(random);
-                    } else {
-                        inode.powerCutInAnyOrder(random);
-                    }
+    public synchronized void powerCut(RandomGenerator random, Loss loss) {
+        for (List<NameChange> names : unsyncedNames.values()) {
+            int kept = random.nextInt(names.size() + 1);
+            names.subList(0, kept).forEach(this::makeDurable);
+        }
+        unsyncedNames.clear();
+        Set<SimulatedInode> seen = new HashSet<>();
+        for (SimulatedInode inode : durableFiles.values()) {
+            if (seen.add(inode)) {
+                if (loss == Loss.TAIL) {
+                    inode.powerCut(random);
+                } else {
+                    inode.powerCutInAnyOrder(random);
                 }
             }
-            files.clear();
-            files.putAll(durableFiles);
-            locked.clear();
-            powerIsCut = false;
-            cutAtChange = Long.MAX_VALUE;
-            generation++;
-            mount++;
         }
+        files.clear();
+        files.putAll(durableFiles);
+        locked.clear();
+        powerIsCut = false;
+        cutAtChange = Long.MAX_VALUE;
+        generation++;
+        mount++;
     }
 
     // ---- for tests
 
     /** What a program would read now. */
-    public byte[] content(Path file) throws IOException {
-        synchronized (lock) {
-            return existing(file).content();
-        }
+    public synchronized byte[] content(Path file) throws IOException {
+        return existing(file).content();
     }
 
     /** Replaces a file's content, or makes the file, durably and behind everybody's back. */
-    public void overwrite(Path file, byte[] content) {
-        synchronized (lock) {
-            SimulatedInode inode = files.computeIfAbsent(file, f -> new SimulatedInode());
-            durableFiles.put(file, inode);
-            inode.overwrite(content);
-        }
+    public synchronized void overwrite(Path file, byte[] content) {
+        SimulatedInode inode = files.computeIfAbsent(file, f -> new SimulatedInode());
+        durableFiles.put(file, inode);
+        inode.overwrite(content);
     }
 
     /** What is here is a copy from now on: of a backup, say. */
-    public void moveTo(long otherPlace) {
-        synchronized (lock) {
-            place = otherPlace;
-        }
+    public synchronized void moveTo(long otherPlace) {
+        place = otherPlace;
     }
 
     /** Another disk with the same content, synced and unsynced, without failures to come. */
-    public SimulatedFileSystem copy() {
-        synchronized (lock) {
-            SimulatedFileSystem copy = new SimulatedFileSystem();
-            Map<SimulatedInode, SimulatedInode> copies = new HashMap<>();
-            files.forEach((file, inode) ->
-                    copy.files.put(file, copies.computeIfAbsent(inode, SimulatedInode::copy)));
-            durableFiles.forEach((file, inode) ->
-                    copy.durableFiles.put(file, copies.computeIfAbsent(inode, SimulatedInode::copy)));
-            unsyncedNames.forEach((directory, names) -> {
-                List<NameChange> copied = new ArrayList<>();
-                for (NameChange change : names) {
-                    SimulatedInode inode = change.inode();
-                    copied.add(new NameChange(
-                            change.removed(),
-                            change.added(),
-                            inode == null ? null : copies.computeIfAbsent(inode, SimulatedInode::copy)));
-                }
-                copy.unsyncedNames.put(directory, copied);
-            });
-            copy.directories.addAll(directories);
-            copy.capacity = capacity;
-            copy.place = place;
-            copy.mount = mount;
-            return copy;
-        }
+    public synchronized SimulatedFileSystem copy() {
+        SimulatedFileSystem copy = new SimulatedFileSystem();
+        Map<SimulatedInode, SimulatedInode> copies = new HashMap<>();
+        files.forEach((file, inode) ->
+                copy.files.put(file, copies.computeIfAbsent(inode, SimulatedInode::copy)));
+        durableFiles.forEach((file, inode) ->
+                copy.durableFiles.put(file, copies.computeIfAbsent(inode, SimulatedInode::copy)));
+        unsyncedNames.forEach((directory, names) -> {
+            List<NameChange> copied = new ArrayList<>();
+            for (NameChange change : names) {
+                SimulatedInode inode = change.inode();
+                copied.add(new NameChange(
+                        change.removed(),
+                        change.added(),
+                        inode == null ? null : copies.computeIfAbsent(inode, SimulatedInode::copy)));
+            }
+            copy.unsyncedNames.put(directory, copied);
+        });
+        copy.directories.addAll(directories);
+        copy.capacity = capacity;
+        copy.place = place;
+        copy.mount = mount;
+        return copy;
     }
 
     // ---- the file system
 
     @Override
-    public WritableFile create(Path file) throws IOException {
-        synchronized (lock) {
-            enter(Operation.CREATE, file);
-            if (files.containsKey(file)) {
-                throw new FileAlreadyExistsException(file.toString());
-            }
-            requireParent(file);
-            SimulatedInode inode = new SimulatedInode();
-            files.put(file, inode);
-            unsyncedNames(file).add(new NameChange(null, file, inode));
-            leave(Operation.CREATE, file);
-            return new OpenFile(file, inode);
+    public synchronized WritableFile create(Path file) throws IOException {
+        enter(Operation.CREATE, file);
+        if (files.containsKey(file)) {
+            throw new FileAlreadyExistsException(file.toString());
         }
+        requireParent(file);
+        SimulatedInode inode = new SimulatedInode();
+        files.put(file, inode);
+        unsyncedNames(file).add(new NameChange(null, file, inode));
+        leave(Operation.CREATE, file);
+        return new OpenFile(file, inode);
     }
 
     @Override
-    public WritableFile append(Path file) throws IOException {
-        synchronized (lock) {
-            enter(Operation.APPEND, file);
-            return new OpenFile(file, existing(file));
-        }
+    public synchronized WritableFile append(Path file) throws IOException {
+        enter(Operation.APPEND, file);
+        return new OpenFile(file, existing(file));
     }
 
     @Override
-    public ReadableFile open(Path file) throws IOException {
-        synchronized (lock) {
-            enter(Operation.OPEN, file);
-            return new ReadFile(file, existing(file));
-        }
+    public synchronized ReadableFile open(Path file) throws IOException {
+        enter(Operation.OPEN, file);
+        return new ReadFile(file, existing(file));
     }
 
     @Override
     public Region map(Path file) throws IOException {
         byte[] content;
-        synchronized (lock) {
+        synchronized (this) {
             enter(Operation.MAP, file);
             content = existing(file).content();
         }
@@ -289,144 +254,118 @@ public final class SimulatedFileSystem implements FileSystem {
     }
 
     @Override
-    public boolean exists(Path file) {
-        synchronized (lock) {
-            return files.containsKey(file) || directories.contains(file);
-        }
+    public synchronized boolean exists(Path file) {
+        return files.containsKey(file) || directories.contains(file);
     }
 
     @Override
-    public long size(Path file) throws IOException {
-        synchronized (lock) {
-            requirePower("size of " + file);
-            return existing(file).size();
-        }
+    public synchronized long size(Path file) throws IOException {
+        requirePower("size of " + file);
+        return existing(file).size();
     }
 
     @Override
-    public List<Path> list(Path directory) throws IOException {
-        synchronized (lock) {
-            enter(Operation.LIST, directory);
-            if (!directories.contains(directory)) {
-                throw new NoSuchFileException(directory.toString());
+    public synchronized List<Path> list(Path directory) throws IOException {
+        enter(Operation.LIST, directory);
+        if (!directories.contains(directory)) {
+            throw new NoSuchFileException(directory.toString());
+        }
+        List<Path> found = new ArrayList<>();
+        for (Path file : files.keySet()) {
+            if (directory.equals(file.getParent())) {
+                found.add(file);
             }
-            List<Path> found = new ArrayList<>();
-            for (Path file : files.keySet()) {
-                if (directory.equals(file.getParent())) {
-                    found.add(file);
+        }
+        return found;
+    }
+
+    @Override
+    public synchronized void createDirectories(Path directory) throws IOException {
+        requirePower("create directory " + directory);
+        for (Path at = directory; at != null; at = at.getParent()) {
+            directories.add(at);
+        }
+    }
+
+    @Override
+    public synchronized void rename(Path from, Path to) throws IOException {
+        enter(Operation.RENAME, to);
+        SimulatedInode inode = existing(from);
+        requireParent(to);
+        files.remove(from);
+        files.put(to, inode);
+        unsyncedNames(to).add(new NameChange(from, to, inode));
+        leave(Operation.RENAME, to);
+    }
+
+    @Override
+    public synchronized void link(Path existing, Path link) throws IOException {
+        enter(Operation.LINK, link);
+        SimulatedInode inode = existing(existing);
+        if (files.containsKey(link)) {
+            throw new FileAlreadyExistsException(link.toString());
+        }
+        requireParent(link);
+        files.put(link, inode);
+        unsyncedNames(link).add(new NameChange(null, link, inode));
+        leave(Operation.LINK, link);
+    }
+
+    @Override
+    public synchronized void delete(Path file) throws IOException {
+        enter(Operation.DELETE, file);
+        existing(file);
+        files.remove(file);
+        unsyncedNames(file).add(new NameChange(file, null, null));
+        leave(Operation.DELETE, file);
+    }
+
+    @Override
+    public synchronized void syncDirectory(Path directory) throws IOException {
+        enter(Operation.SYNC_DIRECTORY, directory);
+        if (!syncsLie) {
+            List<NameChange> names = unsyncedNames.remove(directory);
+            if (names != null) {
+                names.forEach(this::makeDurable);
+            }
+        }
+    }
+
+    @Override
+    public synchronized long usableBytes(Path directory) throws IOException {
+        requirePower("free space of " + directory);
+        return Math.max(0, capacity - usedBytes());
+    }
+
+    @Override
+    public synchronized long totalBytes(Path directory) {
+        return capacity;
+    }
+
+    @Override
+    public synchronized long place(Path directory) {
+        return place;
+    }
+
+    @Override
+    public synchronized long mount(Path directory) {
+        return mount;
+    }
+
+    @Override
+    public synchronized Closeable lock(Path directory) throws IOException {
+        requirePower("lock " + directory);
+        if (!locked.add(directory)) {
+            throw new DirectoryLockedException(directory, "another process");
+        }
+        long taken = generation;
+        return () -> {
+            synchronized (this) {
+                if (taken == generation) {
+                    locked.remove(directory);
                 }
             }
-            return found;
-        }
-    }
-
-    @Override
-    public void createDirectories(Path directory) throws IOException {
-        synchronized (lock) {
-            requirePower("create directory " + directory);
-            for (Path at = directory; at != null; at = at.getParent()) {
-                directories.add(at);
-            }
-        }
-    }
-
-    @Override
-    public void rename(Path from, Path to) throws IOException {
-        synchronized (lock) {
-            enter(Operation.RENAME, to);
-            SimulatedInode inode = existing(from);
-            requireParent(to);
-            files.remove(from);
-            files.put(to, inode);
-            unsyncedNames(to).add(new NameChange(from, to, inode));
-            leave(Operation.RENAME, to);
-        }
-    }
-
-    @Override
-    public void link(Path existing, Path link) throws IOException {
-        synchronized (lock) {
-            enter(Operation.LINK, link);
-            SimulatedInode inode = existing(existing);
-            if (files.containsKey(link)) {
-                throw new FileAlreadyExistsException(link.toString());
-            }
-            requireParent(link);
-            files.put(link, inode);
-            unsyncedNames(link).add(new NameChange(null, link, inode));
-            leave(Operation.LINK, link);
-        }
-    }
-
-    @Override
-    public void delete(Path file) throws IOException {
-        synchronized (lock) {
-            enter(Operation.DELETE, file);
-            existing(file);
-            files.remove(file);
-            unsyncedNames(file).add(new NameChange(file, null, null));
-            leave(Operation.DELETE, file);
-        }
-    }
-
-    @Override
-    public void syncDirectory(Path directory) throws IOException {
-        synchronized (lock) {
-            enter(Operation.SYNC_DIRECTORY, directory);
-            if (!syncsLie) {
-                List<NameChange> names = unsyncedNames.remove(directory);
-                if (names != null) {
-                    names.forEach(this::makeDurable);
-                }
-            }
-        }
-    }
-
-    @Override
-    public long usableBytes(Path directory) throws IOException {
-        synchronized (lock) {
-            requirePower("free space of " + directory);
-            return Math.max(0, capacity - usedBytes());
-        }
-    }
-
-    @Override
-    public long totalBytes(Path directory) {
-        synchronized (lock) {
-            return capacity;
-        }
-    }
-
-    @Override
-    public long place(Path directory) {
-        synchronized (lock) {
-            return place;
-        }
-    }
-
-    @Override
-    public long mount(Path directory) {
-        synchronized (lock) {
-            return mount;
-        }
-    }
-
-    @Override
-    public Closeable lock(Path directory) throws IOException {
-        synchronized (lock) {
-            requirePower("lock " + directory);
-            if (!locked.add(directory)) {
-                throw new DirectoryLockedException(directory, "another process");
-            }
-            long taken = generation;
-            return () -> {
-                synchronized (lock) {
-                    if (taken == generation) {
-                        locked.remove(directory);
-                    }
-                }
-            };
-        }
+        };
     }
 
     // ---- within; called with the lock held
@@ -550,7 +489,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
         @Override
         public void write(ByteBuffer source) throws IOException {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 try {
                     enterOpen(Operation.WRITE);
                 } catch (DiskFailedException | DiskFullException e) {
@@ -577,14 +516,14 @@ public final class SimulatedFileSystem implements FileSystem {
 
         @Override
         public long position() {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 return inode.size();
             }
         }
 
         @Override
         public void truncate(long size) throws IOException {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 enterOpen(Operation.TRUNCATE);
                 if (size > inode.size()) {
                     throw new IllegalArgumentException("truncate " + file + " of " + inode.size() + " bytes to " + size);
@@ -597,7 +536,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
         @Override
         public void reserve(long size) throws IOException {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 enterOpen(Operation.RESERVE);
                 if (room(inode, inode.footprint(), size - inode.footprint()) < size - inode.footprint()) {
                     throw new DiskFullException(file, "reserve " + size + " bytes for");
@@ -609,7 +548,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
         @Override
         public void sync() throws IOException {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 try {
                     enterOpen(Operation.SYNC);
                 } catch (DiskFailedException | DiskFullException e) {
@@ -626,7 +565,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
         @Override
         public void close() {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 closed = true;
             }
         }
@@ -644,7 +583,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
         @Override
         public long size() throws IOException {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 requireOpen(opened, file);
                 return inode.size();
             }
@@ -652,7 +591,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            synchronized (lock) {
+            synchronized (SimulatedFileSystem.this) {
                 requireOpen(opened, file);
                 enter(Operation.READ, file);
                 byte[] bytes = new byte[(int) Math.max(0, Math.min(target.remaining(), inode.size() - position))];
