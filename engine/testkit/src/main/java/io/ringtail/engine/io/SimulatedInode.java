@@ -13,10 +13,8 @@ final class SimulatedInode {
     /** The unit a disk writes whole; in {@link #powerCutInAnyOrder} it survives or does not. */
     private static final int SECTOR_SIZE = 512;
 
-    private byte[] visible = new byte[0];
-    private int visibleSize;
-    private byte[] durable = new byte[0];
-    private int durableSize;
+    private Content visible = new Content(NONE);
+    private Content durable = new Content(NONE);
     private final List<Change> unsynced = new ArrayList<>();
     /** Bytes reserved, those in use included. */
     long reserved;
@@ -28,22 +26,22 @@ final class SimulatedInode {
     private static final byte[] NONE = new byte[0];
 
     int size() {
-        return visibleSize;
+        return visible.size;
     }
 
     /** What it takes of the disk's capacity. */
     long footprint() {
-        return Math.max(visibleSize, reserved);
+        return Math.max(visible.size, reserved);
     }
 
     byte[] content() {
-        return Arrays.copyOf(visible, visibleSize);
+        return visible.toArray();
     }
 
     int read(int position, byte[] target, int offset, int size) {
-        int count = Math.max(0, Math.min(size, visibleSize - position));
+        int count = Math.max(0, Math.min(size, visible.size - position));
         if (count > 0) {
-            System.arraycopy(visible, position, target, offset, count);
+            System.arraycopy(visible.bytes, position, target, offset, count);
         }
         return count;
     }
@@ -51,19 +49,17 @@ final class SimulatedInode {
     void write(int offset, byte[] bytes) {
         Change change = new Change(offset, bytes, false);
         unsynced.add(change);
-        applyToVisible(change);
+        visible.apply(change);
     }
 
     void truncate(int size) {
         Change change = new Change(size, NONE, true);
         unsynced.add(change);
-        applyToVisible(change);
+        visible.apply(change);
     }
 
     void sync() {
-        for (Change change : unsynced) {
-            applyToDurable(change);
-        }
+        unsynced.forEach(durable::apply);
         unsynced.clear();
     }
 
@@ -75,14 +71,12 @@ final class SimulatedInode {
     /** Some first changes reach the disk, the last of them in part. */
     void powerCut(RandomGenerator random) {
         int whole = random.nextInt(unsynced.size() + 1);
-        for (int i = 0; i < whole; i++) {
-            applyToDurable(unsynced.get(i));
-        }
+        unsynced.subList(0, whole).forEach(durable::apply);
         if (whole < unsynced.size()) {
             Change torn = unsynced.get(whole);
             if (!torn.isTruncation() && torn.bytes().length > 0) {
                 int size = random.nextInt(torn.bytes().length);
-                applyToDurable(new Change(torn.offset(), Arrays.copyOf(torn.bytes(), size), false));
+                durable.apply(new Change(torn.offset(), Arrays.copyOf(torn.bytes(), size), false));
             }
         }
         showDurable();
@@ -93,7 +87,7 @@ final class SimulatedInode {
         double survival = random.nextDouble();
         for (Change change : unsynced) {
             if (change.isTruncation()) {
-                applyToDurable(change);
+                durable.apply(change);
                 continue;
             }
             int at = 0;
@@ -101,7 +95,7 @@ final class SimulatedInode {
                 int sectorEnd = (((change.offset() + at) / SECTOR_SIZE) + 1) * SECTOR_SIZE - change.offset();
                 int end = Math.min(change.bytes().length, sectorEnd);
                 if (random.nextDouble() < survival) {
-                    applyToDurable(new Change(change.offset() + at, Arrays.copyOfRange(change.bytes(), at, end), false));
+                    durable.apply(new Change(change.offset() + at, Arrays.copyOfRange(change.bytes(), at, end), false));
                 }
                 at = end;
             }
@@ -111,57 +105,53 @@ final class SimulatedInode {
 
     private void showDurable() {
         unsynced.clear();
-        visible = Arrays.copyOf(durable, durableSize);
-        visibleSize = durableSize;
+        visible = new Content(durable.toArray());
         reserved = 0;
     }
 
     /** Replaces all of it, on the disk too. */
     void overwrite(byte[] content) {
-        durable = content.clone();
-        durableSize = content.length;
+        durable = new Content(content.clone());
         showDurable();
     }
 
     SimulatedInode copy() {
         SimulatedInode copy = new SimulatedInode();
-        copy.visible = content();
-        copy.visibleSize = visibleSize;
-        copy.durable = Arrays.copyOf(durable, durableSize);
-        copy.durableSize = durableSize;
+        copy.visible = new Content(visible.toArray());
+        copy.durable = new Content(durable.toArray());
         copy.unsynced.addAll(unsynced);
         copy.reserved = reserved;
         return copy;
     }
 
-    private void applyToVisible(Change change) {
-        if (change.isTruncation()) {
-            visibleSize = Math.min(visibleSize, change.offset());
-            return;
-        }
-        visible = written(visible, visibleSize, change);
-        visibleSize = Math.max(visibleSize, change.offset() + change.bytes().length);
-    }
+    /** The first {@code size} of {@code bytes}. */
+    private static final class Content {
+        private byte[] bytes;
+        private int size;
 
-    private void applyToDurable(Change change) {
-        if (change.isTruncation()) {
-            durableSize = Math.min(durableSize, change.offset());
-            return;
+        Content(byte[] bytes) {
+            this.bytes = bytes;
+            size = bytes.length;
         }
-        durable = written(durable, durableSize, change);
-        durableSize = Math.max(durableSize, change.offset() + change.bytes().length);
-    }
 
-    private static byte[] written(byte[] content, int size, Change change) {
-        int end = change.offset() + change.bytes().length;
-        byte[] target = content;
-        if (content.length < end) {
-            target = Arrays.copyOf(content, Math.max(end, Math.min(2 * content.length, 1 << 26)));
+        byte[] toArray() {
+            return Arrays.copyOf(bytes, size);
         }
-        if (change.offset() > size) {
-            Arrays.fill(target, size, change.offset(), (byte) 0);
+
+        void apply(Change change) {
+            if (change.isTruncation()) {
+                size = Math.min(size, change.offset());
+                return;
+            }
+            int end = change.offset() + change.bytes().length;
+            if (bytes.length < end) {
+                bytes = Arrays.copyOf(bytes, Math.max(end, Math.min(2 * bytes.length, 1 << 26)));
+            }
+            if (change.offset() > size) {
+                Arrays.fill(bytes, size, change.offset(), (byte) 0);
+            }
+            System.arraycopy(change.bytes(), 0, bytes, change.offset(), change.bytes().length);
+            size = Math.max(size, end);
         }
-        System.arraycopy(change.bytes(), 0, target, change.offset(), change.bytes().length);
-        return target;
     }
 }
