@@ -3,6 +3,7 @@ package io.ringtail.cluster.register;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.engine.io.Checksums;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
@@ -17,7 +18,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,17 +94,7 @@ final class RegisterFile {
                 end < FileHeader.SIZE ? new byte[0] : Arrays.copyOfRange(bytes, end, bytes.length),
                 path(),
                 bytes.length);
-        int computed = crc(bytes, end);
-        if (computed != footer.contentChecksum()) {
-            throw new CorruptionException(
-                    path(),
-                    end,
-                    String.format(
-                            Locale.ROOT,
-                            "content has CRC32C %08x, its bytes give %08x",
-                            footer.contentChecksum(),
-                            computed));
-        }
+        Checksums.require("content", footer.contentChecksum(), Checksums.of(bytes, 0, end), path(), end);
         if (footer.fileId() != header.fileId()) {
             throw new CorruptionException(path(), 0, "file ids " + header.fileId() + " and " + footer.fileId());
         }
@@ -142,7 +132,7 @@ final class RegisterFile {
         byte[] header = FileHeader.encode(type, VERSION, memberId, fileId);
         MessageWriter out = new MessageWriter().beginBare().writeRaw(header, 0, header.length);
         content.accept(out);
-        byte[] footer = FileFooter.encode(out.size(), fileId, crc(out.bytes(), out.size()));
+        byte[] footer = FileFooter.encode(out.size(), fileId, Checksums.of(out.bytes(), 0, out.size()));
         out.writeRaw(footer, 0, footer.length);
         files.createDirectories(directory);
         deleteIfThere(temporary());
@@ -174,11 +164,5 @@ final class RegisterFile {
         if (files.exists(file)) {
             files.delete(file);
         }
-    }
-
-    private static int crc(byte[] bytes, int size) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, size);
-        return (int) crc.getValue();
     }
 }
