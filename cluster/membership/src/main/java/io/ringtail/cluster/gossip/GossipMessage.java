@@ -4,7 +4,6 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.Topology;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -123,14 +122,8 @@ record GossipMessage(
     void write(MessageWriter out, int version) {
         out.writeLong(wallMillis).writeLong(epoch).writeLong(membersHash);
         digests.write(out);
-        out.writeVarint(states.size());
-        for (MemberState state : states) {
-            state.write(out, version);
-        }
-        out.writeVarint(wanted.size());
-        for (long id : wanted) {
-            out.writeLong(id);
-        }
+        out.writeList(states, state -> state.write(out, version));
+        out.writeList(wanted, out::writeLong);
     }
 
     /**
@@ -146,16 +139,8 @@ record GossipMessage(
         }
         long membersHash = in.readLong();
         Digests digests = Digests.read(in);
-        int stateCount = in.readVarint(MAX_STATES);
-        List<MemberState> states = new ArrayList<>();
-        for (int i = 0; i < stateCount; i++) {
-            states.add(MemberState.read(in, version));
-        }
-        int wantedCount = in.readVarint(MAX_WANTED);
-        List<Long> wanted = new ArrayList<>();
-        for (int i = 0; i < wantedCount; i++) {
-            wanted.add(in.readLong());
-        }
+        List<MemberState> states = in.readList(MAX_STATES, _ -> MemberState.read(in, version));
+        List<Long> wanted = in.readList(MAX_WANTED, MessageReader::readLong);
         in.finish();
         return new GossipMessage(wallMillis, epoch, membersHash, digests, states, wanted);
     }

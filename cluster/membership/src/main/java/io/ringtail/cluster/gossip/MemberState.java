@@ -82,10 +82,7 @@ public record MemberState(
         Numbers.write(out, heartbeat);
         Numbers.write(out, wallMillis);
         report.write(out, version);
-        out.writeVarint(suspects.size());
-        for (long suspect : new TreeSet<>(suspects)) {
-            out.writeLong(suspect);
-        }
+        out.writeList(new TreeSet<>(suspects), out::writeLong);
     }
 
     /** @param version of the protocol that who wrote it spoke */

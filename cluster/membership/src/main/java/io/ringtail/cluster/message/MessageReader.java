@@ -7,7 +7,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads one message out of somebody else's array, trusting nothing: whatever does not fit throws
@@ -113,6 +116,15 @@ public final class MessageReader {
         int count = readVarint(max);
         int from = take(count);
         return new String(bytes, from, count, StandardCharsets.UTF_8);
+    }
+
+    /** A count of at most {@code max} and as many elements, in a list that may be changed. */
+    public <T> List<T> readList(int max, Function<MessageReader, T> element) {
+        List<T> list = new ArrayList<>();
+        for (int left = readVarint(max); left > 0; left--) {
+            list.add(element.apply(this));
+        }
+        return list;
     }
 
     /** An internal key, copied into {@code into}; its lengths are checked against each other. */

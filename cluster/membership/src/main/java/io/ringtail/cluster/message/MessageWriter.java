@@ -8,6 +8,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.Consumer;
 
 /**
  * Writes one message into an array of its own, which grows. Integers are big endian; lengths are base-128 varints, low
@@ -142,6 +144,12 @@ public final class MessageWriter {
     public MessageWriter writeText(String text) {
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
         return writeBytes(encoded, 0, encoded.length);
+    }
+
+    /** A count and as many elements, each of which {@code element} writes here. */
+    public <T> void writeList(Collection<T> all, Consumer<T> element) {
+        writeVarint(all.size());
+        all.forEach(element);
     }
 
     /** A length and the encoded internal key. */

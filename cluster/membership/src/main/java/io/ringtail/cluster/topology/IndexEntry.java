@@ -5,7 +5,6 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.changes.WatchedPrefixes;
 import io.ringtail.engine.record.Key;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -49,8 +48,7 @@ public record IndexEntry(
         out.writeLong(id).writeByte(database).writeLong(createdHlc).writeLong(definedMillis);
         writeText(out, name);
         for (List<String> texts : List.of(aliases, prefixes, words)) {
-            out.writeVarint(texts.size());
-            texts.forEach(text -> writeText(out, text));
+            out.writeList(texts, text -> writeText(out, text));
         }
     }
 
@@ -80,10 +78,6 @@ public record IndexEntry(
     }
 
     private static List<String> readTexts(MessageReader in) {
-        List<String> texts = new ArrayList<>();
-        for (int left = in.readVarint(ReaderCatalog.BYTES_MAX); left > 0; left--) {
-            texts.add(readText(in));
-        }
-        return texts;
+        return in.readList(ReaderCatalog.BYTES_MAX, IndexEntry::readText);
     }
 }

@@ -5,7 +5,6 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.changes.WatchedPrefixes;
 import io.ringtail.engine.changes.WatchedPrefixes.Prefix;
 import io.ringtail.engine.record.Key;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -101,24 +100,16 @@ public record ReaderCatalog(
     }
 
     void write(MessageWriter out) {
-        out.writeLong(version).writeVarint(entries.size());
-        entries.forEach(entry -> entry.write(out));
-        out.writeVarint(feeds.size());
-        feeds.forEach(feed -> feed.write(out));
+        out.writeLong(version).writeList(entries, entry -> entry.write(out));
+        out.writeList(feeds, feed -> feed.write(out));
         out.writeVarint(followed.size());
         followed.forEach((memberId, since) -> out.writeLong(memberId).writeLong(since));
     }
 
     static ReaderCatalog read(MessageReader in) {
         long version = in.readLong();
-        List<IndexEntry> entries = new ArrayList<>();
-        for (int left = in.readVarint(INDEXES_MAX); left > 0; left--) {
-            entries.add(IndexEntry.read(in));
-        }
-        List<FeedEntry> feeds = new ArrayList<>();
-        for (int left = in.readVarint(FEEDS_MAX); left > 0; left--) {
-            feeds.add(FeedEntry.read(in));
-        }
+        List<IndexEntry> entries = in.readList(INDEXES_MAX, IndexEntry::read);
+        List<FeedEntry> feeds = in.readList(FEEDS_MAX, FeedEntry::read);
         SortedMap<Long, Long> followed = new TreeMap<>();
         for (int left = in.readVarint(in.remaining()); left > 0; left--) {
             followed.put(in.readLong(), in.readLong());

@@ -170,10 +170,8 @@ public final class TopologyCodec {
             out.writeByte(replication.count());
             return;
         }
-        out.writeByte(PER_DATACENTER).writeVarint(replication.shares().size());
-        for (Replication.Share share : replication.shares()) {
-            out.writeText(share.datacenter()).writeByte(share.count());
-        }
+        out.writeByte(PER_DATACENTER);
+        out.writeList(replication.shares(), share -> out.writeText(share.datacenter()).writeByte(share.count()));
     }
 
     private static Replication readReplication(MessageReader in, boolean withDatacenters) {
@@ -181,12 +179,8 @@ public final class TopologyCodec {
         if (count != PER_DATACENTER || !withDatacenters) {
             return Replication.of(count);
         }
-        int size = in.readVarint(Keyspace.MAX_REPLICATION_FACTOR);
-        List<Replication.Share> shares = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            shares.add(new Replication.Share(in.readText(MAX_TEXT_SIZE), in.readByte()));
-        }
-        return Replication.of(shares);
+        return Replication.of(in.readList(
+                Keyspace.MAX_REPLICATION_FACTOR, _ -> new Replication.Share(in.readText(MAX_TEXT_SIZE), in.readByte())));
     }
 
     private static ConflictPolicy readConflict(MessageReader in) {
@@ -219,8 +213,7 @@ public final class TopologyCodec {
             }
             long[] owners = new long[partitions];
             for (int partition = 0; partition < partitions; partition++) {
-                int owner = in.readVarint(Topology.MAX_MEMBERS);
-                owners[partition] = owner == 0 ? 0 : idAt(members, owner - 1);
+                owners[partition] = readIdOrZero(in, members);
             }
             rings.add(new DatacenterRing(name, owners));
         }
@@ -248,29 +241,26 @@ public final class TopologyCodec {
     private static Transition.Move readMove(MessageReader in, List<Member> members, List<String> rings) {
         int partition = in.readVarint(Topology.MAX_PARTITIONS);
         int ring = in.readVarint(rings.size());
-        int newOwner = in.readVarint(Topology.MAX_MEMBERS);
-        return new Transition.Move(partition, newOwner == 0 ? 0 : idAt(members, newOwner - 1), ring == 0 ? "" : rings.get(ring - 1));
+        return new Transition.Move(partition, readIdOrZero(in, members), ring == 0 ? "" : rings.get(ring - 1));
     }
 
     /** @param rings names of those that moves may be on; null in versions without */
     private static Transition readTransition(
             MessageReader in, int version, List<Member> members, @Nullable List<String> rings) {
         boolean paused = in.readBoolean();
-        int moveCount = in.readVarint(version == VERSION ? Transition.MAX_MOVES_OF_REPLACEMENT : Transition.MAX_MOVES);
-        List<Transition.Move> moves = new ArrayList<>();
-        for (int i = 0; i < moveCount; i++) {
-            moves.add(rings != null
-                    ? readMove(in, members, rings)
-                    : new Transition.Move(in.readVarint(Topology.MAX_PARTITIONS), idAt(members, in.readVarint(Topology.MAX_MEMBERS))));
-        }
-        int departureCount = in.readVarint(Topology.MAX_MEMBERS);
-        List<Transition.Departure> departures = new ArrayList<>();
-        for (int i = 0; i < departureCount; i++) {
-            long memberId = idAt(members, in.readVarint(Topology.MAX_MEMBERS));
-            int successor = in.readVarint(Topology.MAX_MEMBERS);
-            departures.add(new Transition.Departure(memberId, successor == 0 ? 0 : idAt(members, successor - 1)));
-        }
+        int movesMax = version == VERSION ? Transition.MAX_MOVES_OF_REPLACEMENT : Transition.MAX_MOVES;
+        List<Transition.Move> moves = in.readList(movesMax, _ -> rings != null
+                ? readMove(in, members, rings)
+                : new Transition.Move(in.readVarint(Topology.MAX_PARTITIONS), idAt(members, in.readVarint(Topology.MAX_MEMBERS))));
+        List<Transition.Departure> departures = in.readList(Topology.MAX_MEMBERS, _ -> new Transition.Departure(
+                idAt(members, in.readVarint(Topology.MAX_MEMBERS)), readIdOrZero(in, members)));
         return new Transition(moves, departures, paused);
+    }
+
+    /** Reads a member's index plus one; 0 stands for no member. */
+    private static long readIdOrZero(MessageReader in, List<Member> members) {
+        int number = in.readVarint(Topology.MAX_MEMBERS);
+        return number == 0 ? 0 : idAt(members, number - 1);
     }
 
     private static long idAt(List<Member> members, int index) {
@@ -306,12 +296,10 @@ public final class TopologyCodec {
             throw new MalformedMessageException("topology of epoch " + epoch + ", the limit is " + MAX_EPOCH);
         }
         String clusterName = in.readText(MAX_TEXT_SIZE);
-        int memberCount = in.readVarint(Topology.MAX_MEMBERS);
-        List<Member> members = new ArrayList<>();
-        for (int i = 0; i < memberCount; i++) {
+        List<Member> members = in.readList(Topology.MAX_MEMBERS, _ -> {
             Member member = readMember(in);
-            members.add(withDatacenters ? member.withDatacenter(in.readText(MAX_TEXT_SIZE)) : member);
-        }
+            return withDatacenters ? member.withDatacenter(in.readText(MAX_TEXT_SIZE)) : member;
+        });
         int partitions = in.readVarint(Topology.MAX_PARTITIONS);
         if (partitions > in.remaining()) {
             throw new MalformedMessageException("topology ends before its " + partitions + " owners");
@@ -320,18 +308,14 @@ public final class TopologyCodec {
         for (int partition = 0; partition < partitions; partition++) {
             owners[partition] = in.readVarint(Topology.MAX_MEMBERS);
         }
-        int keyspaceCount = in.readVarint(Topology.MAX_KEYSPACES);
-        List<Keyspace> keyspaces = new ArrayList<>();
-        for (int i = 0; i < keyspaceCount; i++) {
-            keyspaces.add(new Keyspace(
-                    in.readText(MAX_TEXT_SIZE),
-                    readReplication(in, withDatacenters).withChange(version >= VERSION_WITHOUT_MARK ? readChange(in) : null),
-                    ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
-                    ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
-                    in.readBoolean(),
-                    version >= VERSION_WITHOUT_RECOUNTS ? readConflict(in) : ConflictPolicy.LWW,
-                    version >= VERSION_WITHOUT_MARK ? readEviction(in) : Eviction.NONE));
-        }
+        List<Keyspace> keyspaces = in.readList(Topology.MAX_KEYSPACES, _ -> new Keyspace(
+                in.readText(MAX_TEXT_SIZE),
+                readReplication(in, withDatacenters).withChange(version >= VERSION_WITHOUT_MARK ? readChange(in) : null),
+                ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
+                ConsistencyLevel.of(in.readText(MAX_LEVEL_SIZE)),
+                in.readBoolean(),
+                version >= VERSION_WITHOUT_RECOUNTS ? readConflict(in) : ConflictPolicy.LWW,
+                version >= VERSION_WITHOUT_MARK ? readEviction(in) : Eviction.NONE));
         List<DatacenterRing> rings = withDatacenters ? readRings(in, keyspaces, members, partitions) : List.of();
         List<String> ringNames = withDatacenters ? rings.stream().map(DatacenterRing::datacenter).toList() : null;
         Transition transition =

@@ -6,7 +6,6 @@ import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.record.Key;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -22,8 +21,7 @@ record ChangesMessage(PageHeader header, List<Floor> floors, List<Change> change
     void write(MessageWriter out) {
         header.write(out);
         CompareMessage.writeFloors(out, floors);
-        out.writeVarint(changes.size());
-        changes.forEach(change -> change.digest.write(out.writeKey(change.key)));
+        out.writeList(changes, change -> change.digest.write(out.writeKey(change.key)));
     }
 
     static ChangesMessage read(MessageReader in) {
@@ -34,10 +32,6 @@ record ChangesMessage(PageHeader header, List<Floor> floors, List<Change> change
     }
 
     private static List<Change> readChanges(MessageReader in) {
-        List<Change> changes = new ArrayList<>();
-        for (int left = in.readVarint(in.remaining()); left > 0; left--) {
-            changes.add(new Change(in.readKey(new Key()), new Digest().read(in)));
-        }
-        return changes;
+        return in.readList(in.remaining(), _ -> new Change(in.readKey(new Key()), new Digest().read(in)));
     }
 }

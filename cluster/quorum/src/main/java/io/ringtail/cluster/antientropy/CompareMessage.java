@@ -59,19 +59,11 @@ final class CompareMessage {
     }
 
     static void writeFloors(MessageWriter out, List<Floor> floors) {
-        out.writeVarint(floors.size());
-        for (Floor floor : floors) {
-            out.writeByte(floor.database).writeLong(floor.hlc);
-        }
+        out.writeList(floors, floor -> out.writeByte(floor.database).writeLong(floor.hlc));
     }
 
     static List<Floor> readFloors(MessageReader in) {
-        int count = in.readVarint(MAX_FLOORS);
-        List<Floor> floors = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            floors.add(new Floor(in.readByte(), in.readLong()));
-        }
-        return floors;
+        return in.readList(MAX_FLOORS, _ -> new Floor(in.readByte(), in.readLong()));
     }
 
     static List<Group> readGroups(MessageReader in) {
@@ -95,10 +87,7 @@ final class CompareMessage {
     }
 
     static void writeDifferences(MessageWriter out, List<Difference> differences) {
-        out.writeVarint(differences.size());
-        for (Difference difference : differences) {
-            out.writeVarint(difference.index).writeBoolean(difference.isEmpty);
-        }
+        out.writeList(differences, each -> out.writeVarint(each.index).writeBoolean(each.isEmpty));
     }
 
     /** @param hashes how many were asked about */

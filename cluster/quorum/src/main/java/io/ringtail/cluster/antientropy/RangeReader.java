@@ -168,8 +168,7 @@ final class RangeReader {
             size += keys.get(count++).size();
         }
         List<Key> asked = List.copyOf(keys.subList(0, count));
-        out.writeVarint(count);
-        asked.forEach(out::writeKey);
+        out.writeList(asked, out::writeKey);
         return asked;
     }
 
@@ -188,12 +187,7 @@ final class RangeReader {
     }
 
     static List<Key> readKeys(MessageReader in) {
-        int count = in.readVarint(PAGE_ENTRIES_MAX);
-        List<Key> keys = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            keys.add(in.readKey(new Key()));
-        }
-        return keys;
+        return in.readList(PAGE_ENTRIES_MAX, _ -> in.readKey(new Key()));
     }
 
     /**
