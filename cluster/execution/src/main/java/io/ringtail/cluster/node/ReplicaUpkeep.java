@@ -362,11 +362,7 @@ final class ReplicaUpkeep {
     boolean holdsNoData() {
         // Writers check under this lock whether the node is frozen. So a write is refused, or its data is found here.
         WriteLock lock = place.store().writeLock();
-        lock.lock();
-        try {
-            return place.store().isEmpty() && place.hints().count() == 0 && leadership.heldThrough(Long.MAX_VALUE) == 0;
-        } finally {
-            lock.unlock();
-        }
+        return lock.callLocked(() ->
+                place.store().isEmpty() && place.hints().count() == 0 && leadership.heldThrough(Long.MAX_VALUE) == 0);
     }
 }

@@ -61,7 +61,6 @@ public final class EntryLog {
         /** Those that this node has made for its chunks. The body does not name them. */
         volatile List<Chunks.State> ownStates = List.of();
 
-
         /** Whether this node has stored it from this copy. */
         volatile boolean isStored;
 
@@ -137,14 +136,9 @@ public final class EntryLog {
 
     /** How many proposals this node holds that have a change up to a time. */
     public long heldThrough(long hlc) {
-        node.store.writeLock().lock();
-        try {
-            return all().stream()
-                    .filter(held -> LogEntry.longAt(held.body, LogEntry.OLDEST_OFFSET) <= hlc)
-                    .count();
-        } finally {
-            node.store.writeLock().unlock();
-        }
+        return node.store.writeLock().callLocked(() -> all().stream()
+                .filter(held -> LogEntry.longAt(held.body, LogEntry.OLDEST_OFFSET) <= hlc)
+                .count());
     }
 
     // ---- terms

@@ -73,8 +73,7 @@ final class DirtyLeaves implements MergeListener {
         int lastWord = lastLeaf >>> WORD_BITS;
         long fromFirst = -1L << firstLeaf;
         long throughLast = -1L >>> -1 - lastLeaf;
-        lock.lock();
-        try {
+        lock.runLocked(() -> {
             if (firstWord == lastWord) {
                 words[firstWord] |= fromFirst & throughLast;
             } else {
@@ -83,19 +82,12 @@ final class DirtyLeaves implements MergeListener {
                 Arrays.fill(words, firstWord + 1, lastWord, -1L);
                 words[lastWord] |= throughLast;
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Whether any leaf from one through another is dirty. */
     boolean any(int firstLeaf, int lastLeaf) {
-        lock.lock();
-        try {
-            return next(firstLeaf, lastLeaf) >= 0;
-        } finally {
-            lock.unlock();
-        }
+        return lock.callLocked(() -> next(firstLeaf, lastLeaf) >= 0);
     }
 
     /** Dirty leaves side by side. */
@@ -149,15 +141,6 @@ final class DirtyLeaves implements MergeListener {
 
     /** How many are dirty. */
     int count() {
-        lock.lock();
-        try {
-            int count = 0;
-            for (long word : words) {
-                count += Long.bitCount(word);
-            }
-            return count;
-        } finally {
-            lock.unlock();
-        }
+        return lock.callLocked(() -> Arrays.stream(words).mapToInt(Long::bitCount).sum());
     }
 }

@@ -130,14 +130,11 @@ final class LeafHashes {
             return;
         }
         Sums next = new Sums(new KeyClasses(ring), 1 << leafBits);
-        store.writeLock().lock();
-        try {
+        store.writeLock().runLocked(() -> {
             // In one holding of the lock: who hashes for the old ones takes no mark any more.
             sums = next;
             dirty.mark(0, (1 << leafBits) - 1);
-        } finally {
-            store.writeLock().unlock();
-        }
+        });
     }
 
     private int leafOf(long token) {
@@ -197,8 +194,7 @@ final class LeafHashes {
     private boolean isHashed(TreeNode node) {
         int first = leafOf(node.firstToken());
         int last = leafOf(node.lastToken());
-        store.writeLock().lock();
-        try {
+        return store.writeLock().callLocked(() -> {
             DirtyLeaves.Run run = beingHashed;
             boolean isHashed =
                     !dirty.any(first, last) && (run == null || run.lastLeaf() < first || run.firstLeaf() > last);
@@ -206,9 +202,7 @@ final class LeafHashes {
                 witness.check(first, last, sums.classes, sums.ofLeaves);
             }
             return isHashed;
-        } finally {
-            store.writeLock().unlock();
-        }
+        });
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -277,25 +278,17 @@ public final class HintStore implements Closeable {
      * @return whether that is so from now on
      */
     public boolean closeThrough(long hlc) {
-        lock.lock();
-        try {
+        return lock.callLocked(() -> {
             if (totalCount == 0) {
                 closed = hlc;
             }
             return totalCount == 0;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** What {@link #closeThrough} was last told at an earlier run: hints that have been kept since are later. */
     public void closedThrough(long hlc) {
-        lock.lock();
-        try {
-            closed = hlc;
-        } finally {
-            lock.unlock();
-        }
+        lock.runLocked(() -> closed = hlc);
     }
 
     private boolean refuse() {
@@ -402,19 +395,10 @@ public final class HintStore implements Closeable {
         if (totalCount == 0) {
             return NO_TARGETS;
         }
-        lock.lock();
-        try {
-            long[] waiting = new long[targets.length];
-            int count = 0;
-            for (int i = 0; i < targets.length; i++) {
-                if (tallies[i].count > 0) {
-                    waiting[count++] = targets[i];
-                }
-            }
-            return Arrays.copyOf(waiting, count);
-        } finally {
-            lock.unlock();
-        }
+        return lock.callLocked(() -> IntStream.range(0, targets.length)
+                .filter(i -> tallies[i].count > 0)
+                .mapToLong(i -> targets[i])
+                .toArray());
     }
 
     private static final long[] NO_TARGETS = new long[0];
@@ -506,13 +490,10 @@ public final class HintStore implements Closeable {
      * others.
      */
     long additions(long target) {
-        lock.lock();
-        try {
+        return lock.callLocked(() -> {
             int index = Arrays.binarySearch(targets, target);
             return index < 0 ? 0 : tallies[index].additions;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /**
@@ -597,13 +578,12 @@ public final class HintStore implements Closeable {
     /** What cannot be read will not be brought, and counts as dropped. */
     private void noteDamage(ReadableHints walked) {
         if (walked.metDamage()) {
-            lock.lock();
-            try {
-                droppedCount = droppedCount + 1;
-            } finally {
-                lock.unlock();
-            }
+            countDropped(1);
         }
+    }
+
+    private void countDropped(int count) {
+        lock.runLocked(() -> droppedCount = droppedCount + count);
     }
 
     /** Forgets the hints that a batch gives out. May wait for the disk. */
@@ -617,12 +597,7 @@ public final class HintStore implements Closeable {
      */
     void deleteDropped(HintBatch batch) throws IOException {
         delete(batch.target(), batch.dropped(), batch.droppedBytes());
-        lock.lock();
-        try {
-            droppedCount = droppedCount + batch.dropped().size();
-        } finally {
-            lock.unlock();
-        }
+        countDropped(batch.dropped().size());
     }
 
     private void delete(long target, List<byte[]> hints, long size) throws IOException {
@@ -650,8 +625,7 @@ public final class HintStore implements Closeable {
      * @param oldestKeptMillis of those that were met and are still there; {@link Long#MAX_VALUE} when there are none
      */
     void wentThrough(long target, long additions, long oldestKeptMillis) {
-        lock.lock();
-        try {
+        lock.runLocked(() -> {
             int index = Arrays.binarySearch(targets, target);
             if (index < 0 || tallies[index].additions != additions) {
                 return;
@@ -662,9 +636,7 @@ public final class HintStore implements Closeable {
             } else {
                 tally.oldestMillis = oldestKeptMillis;
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     @Override

@@ -358,14 +358,11 @@ public final class Settlement implements Books {
     }
 
     private void closeHere(long hlc) {
-        store.writeLock().lock();
-        try {
+        store.writeLock().runLocked(() -> {
             times.close(hlc);
             // Whatever this node's clock does, what it writes from now on comes later.
             clock.observe(hlc);
-        } finally {
-            store.writeLock().unlock();
-        }
+        });
     }
 
     private void becomeWhole(long epoch, long through) {

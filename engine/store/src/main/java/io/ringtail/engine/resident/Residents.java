@@ -125,12 +125,7 @@ public final class Residents implements AutoCloseable {
      * are written back before this returns.
      */
     public void hasPeers(boolean isSo) {
-        lock.lock();
-        try {
-            hasPeers = isSo;
-        } finally {
-            lock.unlock();
-        }
+        lock.runLocked(() -> hasPeers = isSo);
         if (isSo) {
             writeBackAll();
         }
