@@ -359,10 +359,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     /** Syncs the log on a thread that may wait, if that is asked for; told on the loop whether it is synced. */
     private void syncHere(Consumer<Boolean> synced, boolean sync) {
-        boolean taken = sync && loop.offload(() -> {
-            boolean done = node.upkeep().syncLog();
-            loop.execute(() -> synced.accept(done));
-        });
+        boolean taken = sync && loop.offload(node.upkeep()::syncLog, synced);
         if (!taken) {
             loop.execute(() -> synced.accept(false));
         }

@@ -10,7 +10,6 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -114,13 +113,9 @@ final class ReplicaSender {
         }
 
         /** Work that blocks is awaited as well. It says whether it has gone well. */
-        void offload(BooleanSupplier work) {
+        void offload(Supplier<Boolean> work) {
             unanswered++;
-            boolean taken = links.loop.offload(() -> {
-                boolean successful = work.getAsBoolean();
-                links.loop.execute(() -> answered(successful));
-            });
-            if (!taken) {
+            if (!links.loop.offload(work, this::answered)) {
                 answered(false);
             }
         }

@@ -172,11 +172,7 @@ public final class PeerNetwork implements Links {
     @Override
     public void lookUp(String host, int port, Consumer<List<String>> found) {
         List<InetSocketAddress> own = acceptor.addresses();
-        boolean isTaken = control.loop().offload(() -> {
-            List<String> hosts = NameLookUp.others(host, port, own);
-            control.loop().execute(() -> found.accept(hosts));
-        });
-        if (!isTaken) {
+        if (!control.loop().offload(() -> NameLookUp.others(host, port, own), found)) {
             control.loop().execute(() -> found.accept(List.of(host)));
         }
     }

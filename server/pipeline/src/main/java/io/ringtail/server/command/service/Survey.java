@@ -56,11 +56,7 @@ public final class Survey {
         UnaryOperator<byte[]> answerer = answerers.getOrDefault(in.readByte(), _ -> NO_ANSWER);
         byte[] question = in.readBytes(BYTES_MAX);
         in.finish();
-        boolean isTaken = loop.offload(() -> {
-            byte[] answer = answerer.apply(question);
-            loop.execute(() -> reply(from, id, answer));
-        });
-        if (!isTaken) {
+        if (!loop.offload(() -> answerer.apply(question), answer -> reply(from, id, answer))) {
             reply(from, id, NO_ANSWER);
         }
     }
