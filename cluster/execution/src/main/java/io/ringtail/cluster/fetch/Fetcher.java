@@ -30,7 +30,6 @@ public final class Fetcher {
     private final ArrayDeque<WriteGroup> releasedEarly = new ArrayDeque<>();
 
     private final RunContext context;
-    private final Peers peers;
     private final long selfId;
     private final Quorums quorums;
     private final SlotLocks locks;
@@ -43,7 +42,6 @@ public final class Fetcher {
 
     public Fetcher(RunContext context, Peers peers) {
         this.context = context;
-        this.peers = peers;
         this.selfId = peers.selfId();
         this.quorums = peers.quorums();
         this.locks = peers.local().locks;

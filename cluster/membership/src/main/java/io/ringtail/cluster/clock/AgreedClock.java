@@ -81,23 +81,9 @@ public final class AgreedClock implements WallClock {
         return certainty;
     }
 
-    /** A node alone goes by its wall clock, whatever that does. */
-    public void trustOwn() {
-        trustOwn(false);
-    }
-
     /** @param holdsKeys whether nodes that join have to go on with this time */
     public void trustOwn(boolean holdsKeys) {
         adopt(NONE, 0, holdsKeys ? Certainty.CONFIRMED : Certainty.UNCOMPARED);
-    }
-
-    /** {@link #agreeWith(List, int)} all other members, which have only their own clocks. */
-    public void agreeWith(long... peerBases) {
-        agreeWith(
-                Arrays.stream(peerBases)
-                        .mapToObj(base -> new ClockReading(base, base, Certainty.UNCOMPARED))
-                        .toList(),
-                0);
     }
 
     /**

@@ -521,11 +521,6 @@ public final class Gossiper {
                 index -> index != selfIndex && !suspicions.isSuspected(index));
     }
 
-    /** How far the wall clock of each live peer is ahead of this node's monotonic clock, in milliseconds. */
-    public long[] clockBases() {
-        return clockReadings().stream().mapToLong(ClockReading::wallBaseMillis).toArray();
-    }
-
     /** What each live peer has last told of the time. */
     public List<ClockReading> clockReadings() {
         return clocks.readings(index -> index != selfIndex && !suspicions.isSuspected(index));

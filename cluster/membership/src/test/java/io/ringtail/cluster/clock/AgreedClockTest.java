@@ -2,6 +2,7 @@ package io.ringtail.cluster.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 final class AgreedClockTest {
@@ -12,53 +13,62 @@ final class AgreedClockTest {
     private long passedMillis;
     private final AgreedClock clock = new AgreedClock(() -> ownBase + passedMillis, () -> passedMillis * 1_000_000);
 
+    /** Agrees with all other members, which have only their own clocks. */
+    private void agreeWith(long... peerBases) {
+        clock.agreeWith(
+                Arrays.stream(peerBases)
+                        .mapToObj(base -> new ClockReading(base, base, ClockReading.Certainty.UNCOMPARED))
+                        .toList(),
+                0);
+    }
+
     @Test
     void ownJumpIsIgnoredBeforeAnybodyIsAsked() {
-        clock.agreeWith(RIGHT, RIGHT);
+        agreeWith(RIGHT, RIGHT);
         ownBase = WRONG;
         passedMillis = 5;
         assertThat(clock.millis()).isEqualTo(RIGHT + 5);
-        clock.agreeWith(RIGHT, RIGHT);
+        agreeWith(RIGHT, RIGHT);
         assertThat(clock.millis()).isEqualTo(RIGHT + 5);
         assertThat(clock.correctionMillis()).isEqualTo(RIGHT - WRONG);
     }
 
     @Test
     void jumpOfAPeerIsIgnored() {
-        clock.agreeWith(WRONG, RIGHT);
+        agreeWith(WRONG, RIGHT);
         assertThat(clock.millis()).isEqualTo(RIGHT);
     }
 
     @Test
     void clockThatIsNearTheMedianIsNotCorrected() {
-        clock.agreeWith(RIGHT + 900, RIGHT + 950);
+        agreeWith(RIGHT + 900, RIGHT + 950);
         assertThat(clock.millis()).isEqualTo(RIGHT);
     }
 
     @Test
     void mostClocksMayBeSetAnew() {
-        clock.agreeWith(RIGHT, RIGHT);
-        clock.agreeWith(WRONG, WRONG);
+        agreeWith(RIGHT, RIGHT);
+        agreeWith(WRONG, WRONG);
         assertThat(clock.millis()).isEqualTo(WRONG);
     }
 
     @Test
     void ofTwoClocksThatCountsWhichHasNotJumped() {
-        clock.agreeWith(RIGHT);
-        clock.agreeWith(WRONG);
+        agreeWith(RIGHT);
+        agreeWith(WRONG);
         assertThat(clock.millis()).isEqualTo(RIGHT);
         ownBase = WRONG;
-        clock.agreeWith(RIGHT);
+        agreeWith(RIGHT);
         assertThat(clock.millis()).isEqualTo(RIGHT);
     }
 
     @Test
     void nodeThatIsCutOffKeepsTheTimeAndANodeAloneDoesNot() {
-        clock.agreeWith(RIGHT, RIGHT);
+        agreeWith(RIGHT, RIGHT);
         ownBase = WRONG;
-        clock.agreeWith();
+        agreeWith();
         assertThat(clock.millis()).isEqualTo(RIGHT);
-        clock.trustOwn();
+        clock.trustOwn(false);
         assertThat(clock.millis()).isEqualTo(WRONG);
     }
 }

@@ -5,7 +5,6 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.StoreSession;
-import io.ringtail.engine.StoreStatistics;
 import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.lock.WriteLock;
@@ -352,11 +351,6 @@ public final class HintStore implements Closeable {
 
     // ---- durability, as of the main store
 
-    /** Hands all hints added so far to the log; see {@link Store#append}. */
-    public long append() throws IOException {
-        return store.append();
-    }
-
     /**
      * Ends a turn: hands the hints added so far to the log.
      *
@@ -382,10 +376,6 @@ public final class HintStore implements Closeable {
     /** The engine below: its sync policy, its maintenance, its refusal and its statistics are those of hints. */
     public Store store() {
         return store;
-    }
-
-    public StoreStatistics statistics() {
-        return store.statistics();
     }
 
     // ---- how many

@@ -56,10 +56,6 @@ public final class TrustedReads {
         reads.clear();
     }
 
-    public boolean isEmpty() {
-        return reads.isEmpty();
-    }
-
     public void write(MessageWriter out) {
         out.writeVarint(reads.size());
         for (int i = 0; i < reads.size(); i++) {

@@ -133,7 +133,7 @@ class DamagedHintsTest {
         try (HintStore store = open()) {
             for (int i = 0; i < HINTS; i++) {
                 assertThat(store.add(3, key("key" + i), value(i + 1, "v".repeat(100)))).isTrue();
-                store.append();
+                store.store().append();
             }
         }
         return segment();

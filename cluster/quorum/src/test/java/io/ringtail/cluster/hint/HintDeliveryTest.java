@@ -96,7 +96,7 @@ class HintDeliveryTest {
             assertThat(store.add(target, key("key" + i), value(i, "x".repeat(size)))).isTrue();
             store.store().runMaintenance();
         }
-        store.append();
+        store.store().append();
     }
 
     private static Set<String> texts(int from, int to, int size) {
@@ -293,7 +293,7 @@ class HintDeliveryTest {
         assertThat(failures).hasSize(1).allSatisfy(what -> assertThat(what).isEqualTo("hints for member a"));
         failures.clear();
         fixture.files.heal();
-        store.append();
+        store.store().append();
         for (int i = 0; i < 30; i++) {
             loop.pass(1_000);
             receiver.answer(loop, true);

@@ -51,7 +51,7 @@ class HintStoreTest {
                 Key key = key("key" + random.nextInt(50));
                 assertThat(store.add(target, key, record)).isTrue();
                 added.computeIfAbsent(target, t -> new ArrayList<>()).add(text(key, record));
-                store.append();
+                store.store().append();
                 store.store().runMaintenance();
             }
             for (long target : store.targets()) {
@@ -115,7 +115,7 @@ class HintStoreTest {
         for (int i = 1; i <= 300; i++) {
             store.add(TARGET, key("key" + i), value(i, "x".repeat(random.nextInt(400))));
             store.add(OTHER, key("key" + i), value(i, "y"));
-            store.append();
+            store.store().append();
             store.store().runMaintenance();
         }
         HintBatch delivered = store.read(TARGET, null, 20_000, HintStore.Purpose.DELIVER);
@@ -178,7 +178,7 @@ class HintStoreTest {
             assertThatThrownBy(store::append).isInstanceOf(IOException.class);
             assertThat(store.add(TARGET, key("b"), value(1, "x"))).isFalse();
             fixture.files.heal();
-            store.append();
+            store.store().append();
             assertThat(store.add(TARGET, key("b"), value(1, "x"))).isTrue();
         }
     }
@@ -230,7 +230,7 @@ class HintStoreTest {
                             if (store.add(TARGET, key("key" + number + "-" + i), value(i + 1, "x".repeat(100)))) {
                                 i++;
                             }
-                            store.append();
+                            store.store().append();
                         }
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);

@@ -305,7 +305,7 @@ public final class CommitLogRepair {
         savedFrames++;
         savedEntries += entries;
         if (!dryRun && !frame.isEmpty()) {
-            SegmentWriter target = writerFor(frame.frameSize(true));
+            SegmentWriter target = writerFor(frame.frameSize());
             target.write(frame, 0, end);
             end = target.endPosition();
         }

@@ -370,9 +370,9 @@ public final class FrameBuffer implements AutoCloseable {
         buffer = copy;
     }
 
-    /** Bytes of the frame, with a link to the segment before or without one. */
-    int frameSize(boolean withLink) {
-        return withLink ? end() : end() - LINK_SIZE;
+    /** Bytes of the frame with a link to the segment before. */
+    int frameSize() {
+        return end();
     }
 
     /**

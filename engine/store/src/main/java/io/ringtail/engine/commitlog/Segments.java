@@ -83,7 +83,7 @@ final class Segments {
             throw new CommitLogFailedException(failed);
         }
         SegmentWriter last = current;
-        SegmentWriter segment = segmentFor(writing.frameSize(true));
+        SegmentWriter segment = segmentFor(writing.frameSize());
         long before = segment.end();
         segment.write(writing, synced, appended);
         int entries = writing.entryCount();
