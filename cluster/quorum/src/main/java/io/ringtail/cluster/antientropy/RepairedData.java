@@ -41,12 +41,10 @@ final class RepairedData {
     /** Up to which time each database is void here. */
     List<Floor> floors() {
         List<Floor> floors = new ArrayList<>();
-        try (StoreSession session = store.session()) {
-            for (int database = 0; tellsClearings && database < Key.MAX_DATABASES; database++) {
-                long hlc = session.floor(database);
-                if (hlc != 0) {
-                    floors.add(new Floor(database, hlc));
-                }
+        for (int database = 0; tellsClearings && database < Key.MAX_DATABASES; database++) {
+            long hlc = store.floor(database);
+            if (hlc != 0) {
+                floors.add(new Floor(database, hlc));
             }
         }
         return floors;
@@ -66,20 +64,18 @@ final class RepairedData {
     /** Raises floors to those that another has, where they are later. @param epoch that they were told in */
     void raise(List<Floor> floors, long epoch) throws IOException {
         boolean raised = false;
-        try (StoreSession session = store.session()) {
-            for (Floor floor : floors) {
-                if (Long.compareUnsigned(floor.hlc(), session.floor(floor.database())) <= 0 || clock.isTooFarAhead(floor.hlc())) {
-                    continue;
-                }
-                store.writeLock().lock();
-                try {
-                    checkTakes(epoch, WriteKind.URGENT);
-                    clock.observe(floor.hlc());
-                    store.clear(floor.database(), floor.hlc());
-                    raised = true;
-                } finally {
-                    store.writeLock().unlock();
-                }
+        for (Floor floor : floors) {
+            if (Long.compareUnsigned(floor.hlc(), store.floor(floor.database())) <= 0 || clock.isTooFarAhead(floor.hlc())) {
+                continue;
+            }
+            store.writeLock().lock();
+            try {
+                checkTakes(epoch, WriteKind.URGENT);
+                clock.observe(floor.hlc());
+                store.clear(floor.database(), floor.hlc());
+                raised = true;
+            } finally {
+                store.writeLock().unlock();
             }
         }
         if (raised) {

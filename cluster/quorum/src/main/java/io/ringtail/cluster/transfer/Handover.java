@@ -5,12 +5,12 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
-import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.Set;
@@ -224,11 +224,7 @@ final class Handover {
         owner.store().writeLock().lock();
         owner.store().writeLock().unlock();
         long[] floors = new long[Key.MAX_DATABASES];
-        try (StoreSession session = owner.store().session()) {
-            for (int database = 0; database < Key.MAX_DATABASES; database++) {
-                floors[database] = session.floor(database);
-            }
-        }
+        Arrays.setAll(floors, owner.store()::floor);
         long latestHlc = owner.store().maxHlc();
         loop.execute(() -> {
             begunHlc = latestHlc;
