@@ -238,12 +238,7 @@ final class Compactor {
 
     private Optional<CompactionTask> pick(View view, Horizon horizon) {
         List<TableInfo> tables = view.tables.stream().map(voidMembers::info).toList();
-        Set<Long> damaged = new HashSet<>();
-        for (Sstable table : view.tables) {
-            if (table.damage() != null) {
-                damaged.add(table.fileId());
-            }
-        }
+        List<Long> damaged = view.tables.stream().filter(table -> table.damage() != null).map(Sstable::fileId).toList();
         Optional<CompactionTask> task = CompactionPicker.pick(tables, compactionOptions, horizon, Set.of());
         boolean reads = task.isPresent() && task.get().kind() != CompactionTask.Kind.DROP;
         Set<Long> leftOut = new HashSet<>();

@@ -26,7 +26,6 @@ import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.SlotCounts;
 import io.ringtail.cluster.shard.ShardLoop;
-import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -206,12 +205,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     /** Whether every other member is reached from here. */
     public boolean reachesAll() {
-        for (Member member : node.ring().topology().members()) {
-            if (member.id() != node.selfId() && !reachability.isReachable(member.id())) {
-                return false;
-            }
-        }
-        return true;
+        return node.ring().topology().members().stream()
+                .allMatch(member -> member.id() == node.selfId() || reachability.isReachable(member.id()));
     }
 
     /** See {@link Replica#confirmationLookups}. */

@@ -34,9 +34,7 @@ public record Replication(int count, List<Share> shares, @Nullable Change change
     }
 
     public Replication {
-        List<Share> sorted = new ArrayList<>(shares);
-        sorted.sort(Comparator.comparing(Share::datacenter));
-        shares = List.copyOf(sorted);
+        shares = shares.stream().sorted(Comparator.comparing(Share::datacenter)).toList();
         Set<String> names = new HashSet<>();
         int sum = 0;
         for (Share share : shares) {

@@ -58,12 +58,8 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
     }
 
     public Transition {
-        List<Move> sortedMoves = new ArrayList<>(moves);
-        sortedMoves.sort(Comparator.comparingInt(Move::partition).thenComparing(Move::ring));
-        moves = List.copyOf(sortedMoves);
-        List<Departure> sortedDepartures = new ArrayList<>(departures);
-        sortedDepartures.sort(Comparator.comparingLong(Departure::memberId));
-        departures = List.copyOf(sortedDepartures);
+        moves = moves.stream().sorted(Comparator.comparingInt(Move::partition).thenComparing(Move::ring)).toList();
+        departures = departures.stream().sorted(Comparator.comparingLong(Departure::memberId)).toList();
         if (moves.size() > MAX_MOVES_OF_REPLACEMENT) {
             throw new IllegalArgumentException(
                     moves.size() + " partitions handed over at a time, at most " + MAX_MOVES_OF_REPLACEMENT);

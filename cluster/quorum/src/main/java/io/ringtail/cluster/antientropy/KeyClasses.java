@@ -4,7 +4,6 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
 import io.ringtail.engine.record.Key;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -87,10 +86,8 @@ final class KeyClasses {
     }
 
     private static List<String> prefixes(Ring ring) {
-        List<String> prefixes = new ArrayList<>();
-        for (Keyspace keyspace : ring.topology().keyspaces()) {
-            prefixes.add(keyspace.replication() + " " + keyspace.prefix());
-        }
-        return prefixes;
+        return ring.topology().keyspaces().stream()
+                .map(keyspace -> keyspace.replication() + " " + keyspace.prefix())
+                .toList();
     }
 }

@@ -233,7 +233,7 @@ public final class Settlement implements Books {
     public void ringChanged(Ring adopted) {
         Ring before = ring;
         long[][] keepersBefore = keepers;
-        long[][] keepersNow = keepers(adopted, keeperIndexes(adopted));
+        long[][] keepersNow = keepers(adopted);
         int partitions = keepersNow.length;
         long[] whole = new long[partitions];
         long[] settled = new long[partitions];
@@ -279,22 +279,13 @@ public final class Settlement implements Books {
         return true;
     }
 
-    private static int[][] keeperIndexes(Ring ring) {
-        int[][] indexes = new int[ring.topology().partitions()][];
-        Arrays.setAll(indexes, ring::keepersOf);
-        return indexes;
-    }
-
-    private static long[][] keepers(Ring ring, int[][] indexes) {
+    private static long[][] keepers(Ring ring) {
         List<Member> members = ring.topology().members();
-        long[][] keepers = new long[indexes.length][];
-        for (int partition = 0; partition < keepers.length; partition++) {
-            // Ascending, as indexes are: members are sorted by id.
-            keepers[partition] = new long[indexes[partition].length];
-            for (int i = 0; i < keepers[partition].length; i++) {
-                keepers[partition][i] = members.get(indexes[partition][i]).id();
-            }
-        }
+        long[][] keepers = new long[ring.topology().partitions()][];
+        // Ascending, as indexes are: members are sorted by id.
+        Arrays.setAll(keepers, partition -> Arrays.stream(ring.keepersOf(partition))
+                .mapToLong(index -> members.get(index).id())
+                .toArray());
         return keepers;
     }
 
@@ -463,15 +454,9 @@ public final class Settlement implements Books {
     }
 
     private static boolean isHandedOver(Ring ring, int partition) {
-        if (!ring.topology().transition().isMoving()) {
-            return false;
-        }
-        for (Keyspace keyspace : ring.topology().keyspaces()) {
-            if (ring.replicasOf(keyspace, partition).receivers().length > 0) {
-                return true;
-            }
-        }
-        return false;
+        return ring.topology().transition().isMoving()
+                && ring.topology().keyspaces().stream()
+                        .anyMatch(keyspace -> ring.replicasOf(keyspace, partition).receivers().length > 0);
     }
 
     private Heard heard(Ring now) {

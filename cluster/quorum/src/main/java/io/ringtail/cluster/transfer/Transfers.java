@@ -18,7 +18,6 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -348,12 +347,7 @@ public final class Transfers {
     /** How far this node is. */
     public TransferStatus status() {
         tell();
-        List<Job> done = new ArrayList<>();
-        handovers.forEach((job, handover) -> {
-            if (handover.isDone()) {
-                done.add(job);
-            }
-        });
+        List<Job> done = handovers.values().stream().filter(Handover::isDone).map(Transfers::jobOf).toList();
         return new TransferStatus(progress, hintsWaiting.getAsLong(), done);
     }
 }

@@ -118,16 +118,12 @@ public final class CommitLogDump {
     private record Print(Appendable to) implements CommitLogReplay {
         @Override
         public void record(Key key, Record record) throws IOException {
-            to.append("    merge db ").append(Integer.toString(key.database()));
-            to.append(" key ").append(printable(key));
-            to.append(' ').append(record.toString()).append('\n');
+            to.append("    merge db " + key.database() + " key " + printable(key) + " " + record + "\n");
         }
 
         @Override
         public void patch(Key key, ValuePatch patch) throws IOException {
-            to.append("    patch db ").append(Integer.toString(key.database()));
-            to.append(" key ").append(printable(key));
-            to.append(' ').append(patch.toString()).append('\n');
+            to.append("    patch db " + key.database() + " key " + printable(key) + " " + patch + "\n");
         }
 
         @Override

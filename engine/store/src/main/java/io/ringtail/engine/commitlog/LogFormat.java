@@ -9,6 +9,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,7 @@ final class LogFormat {
     private static final String PREFIX = "log-";
     private static final String SUFFIX = ".rtl";
     private static final int DIGITS = 16;
+    private static final Pattern SEGMENT_NAME = Pattern.compile(PREFIX + "([0-9]{" + DIGITS + "})" + Pattern.quote(SUFFIX));
     /** What {@link CommitLogRepair} adds to the name of a damaged segment. */
     static final String ASIDE = ".damaged";
 
@@ -83,19 +86,8 @@ final class LogFormat {
 
     /** The segment id in a file's name, or null when it is no segment's. */
     static @Nullable Long segmentId(Path file) {
-        String name = String.valueOf(file.getFileName());
-        if (name.length() != PREFIX.length() + DIGITS + SUFFIX.length()
-                || !name.startsWith(PREFIX)
-                || !name.endsWith(SUFFIX)) {
-            return null;
-        }
-        String digits = name.substring(PREFIX.length(), PREFIX.length() + DIGITS);
-        for (int i = 0; i < DIGITS; i++) {
-            if (digits.charAt(i) < '0' || digits.charAt(i) > '9') {
-                return null;
-            }
-        }
-        long id = Long.parseLong(digits);
+        Matcher name = SEGMENT_NAME.matcher(String.valueOf(file.getFileName()));
+        long id = name.matches() ? Long.parseLong(name.group(1)) : 0;
         return id >= 1 && id <= Integer.MAX_VALUE ? id : null;
     }
 

@@ -38,18 +38,10 @@ public final class CompactionPicker {
      */
     public static Optional<CompactionTask> pick(
             List<TableInfo> tables, CompactionOptions options, Horizon horizon, Set<Long> inProgress) {
-        List<TableInfo> idle = new ArrayList<>();
-        for (TableInfo table : tables) {
-            if (!inProgress.contains(table.fileId())) {
-                idle.add(table);
-            }
-        }
-        List<TableInfo> useless = new ArrayList<>();
-        for (TableInfo table : idle) {
-            if (isCleared(table, horizon) || hasEnded(table, tables, options, horizon)) {
-                useless.add(table);
-            }
-        }
+        List<TableInfo> idle = tables.stream().filter(table -> !inProgress.contains(table.fileId())).toList();
+        List<TableInfo> useless = idle.stream()
+                .filter(table -> isCleared(table, horizon) || hasEnded(table, tables, options, horizon))
+                .toList();
         if (!useless.isEmpty()) {
             return Optional.of(new CompactionTask(CompactionTask.Kind.DROP, -1, useless));
         }
@@ -115,13 +107,10 @@ public final class CompactionPicker {
 
     private static Optional<CompactionTask> pickGarbage(
             List<TableInfo> idle, List<TableInfo> tables, CompactionOptions options, Horizon horizon) {
-        List<Garbage> mostly = new ArrayList<>();
-        for (TableInfo table : idle) {
-            Garbage garbage = garbage(table, options, horizon);
-            if (garbage.share() >= options.garbageRatio() || garbage.isWorthItself()) {
-                mostly.add(garbage);
-            }
-        }
+        List<Garbage> mostly = idle.stream()
+                .map(table -> garbage(table, options, horizon))
+                .filter(garbage -> garbage.share() >= options.garbageRatio() || garbage.isWorthItself())
+                .toList();
         CompactionTask best = null;
         double bestShare = 0;
         for (Garbage garbage : mostly) {
@@ -253,11 +242,7 @@ public final class CompactionPicker {
             List<TableInfo> crowd, List<TableInfo> level, CompactionOptions options) {
         List<TableInfo> inputs = new ArrayList<>(crowd);
         for (TableInfo table : level) {
-            boolean within = false;
-            for (TableInfo member : crowd) {
-                within |= member != table && member.spans(table);
-            }
-            if (within && !crowd.contains(table)) {
+            if (!crowd.contains(table) && crowd.stream().anyMatch(member -> member.spans(table))) {
                 inputs.add(table);
             }
         }

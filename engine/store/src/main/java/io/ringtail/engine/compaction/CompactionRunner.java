@@ -141,9 +141,7 @@ public final class CompactionRunner {
         } catch (OutOfMemoryError e) {
             throw noMemory(e);
         } finally {
-            for (RecordCursor cursor : cursors) {
-                cursor.close();
-            }
+            cursors.forEach(RecordCursor::close);
         }
     }
 

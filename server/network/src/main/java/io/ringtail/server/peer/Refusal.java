@@ -1,5 +1,6 @@
 package io.ringtail.server.peer;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Why a handshake failed: what the refusing side sends, and what both sides log. */
@@ -54,11 +55,6 @@ public enum Refusal {
 
     /** The refusal of that code; null for one that a later version knows. */
     static @Nullable Refusal of(int code) {
-        for (Refusal refusal : values()) {
-            if (refusal.code == code) {
-                return refusal;
-            }
-        }
-        return null;
+        return Arrays.stream(values()).filter(refusal -> refusal.code == code).findFirst().orElse(null);
     }
 }

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -86,11 +88,7 @@ public final class ClusterMap {
         slots = Pushes.encode(2, out -> ReplyValues.write(out, slotsReply()));
         shardsOfProtocol2 = Pushes.encode(2, out -> ReplyValues.write(out, shardsReply()));
         shardsOfProtocol3 = Pushes.encode(3, out -> ReplyValues.write(out, shardsReply()));
-        StringBuilder text = new StringBuilder();
-        for (int i = 0; i < states.length; i++) {
-            text.append(line(i));
-        }
-        nodes = text.toString();
+        nodes = IntStream.range(0, states.length).mapToObj(this::line).collect(Collectors.joining());
         ownTokens = masters.tokensOf(ring.topology().indexOf(selfId));
         int suspected = 0;
         int failed = 0;
@@ -227,13 +225,7 @@ public final class ClusterMap {
 
     /** The members that are said to be replicas of one; the masters are those of {@link SlotMasters#NOBODY}. */
     private List<Integer> replicas(int master) {
-        List<Integer> replicas = new ArrayList<>();
-        for (int i = 0; i < states.length; i++) {
-            if (masters.masterOf(i) == master) {
-                replicas.add(i);
-            }
-        }
-        return replicas;
+        return IntStream.range(0, states.length).filter(i -> masters.masterOf(i) == master).boxed().toList();
     }
 
     /** One shard for each master, including masters without slots. */

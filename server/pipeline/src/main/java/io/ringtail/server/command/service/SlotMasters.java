@@ -7,6 +7,7 @@ import io.ringtail.cluster.ring.TokenRanges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Decides which node is announced to clients in cluster mode as the master of which slots. Every node serves every key,
@@ -61,10 +62,7 @@ final class SlotMasters {
         }
         if (near.isEmpty()) {
             // All are to go. Until they have, they serve.
-            near = new ArrayList<>();
-            for (int i = 0; i < held.length; i++) {
-                near.add(i);
-            }
+            near = IntStream.range(0, held.length).boxed().toList();
         }
         List<Range> ranges = withoutDown(SlotStretches.stretches(ring, near, held), near, states);
         return new SlotMasters(ranges, masterOf(ring, ranges, near, states, here));
