@@ -28,17 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * FT.AGGREGATE: feeds the matches of the query into the pipeline. The answer of a node is its plan's part. Immutable.
  */
-final class AggregateInquiry implements Inquiry {
-    private final MatchRequest matching;
-    private final AggregatePlan plan;
-    private final long timeoutMillis;
-
-    private AggregateInquiry(MatchRequest matching, AggregatePlan plan, long timeoutMillis) {
-        this.matching = matching;
-        this.plan = plan;
-        this.timeoutMillis = timeoutMillis;
-    }
-
+record AggregateInquiry(MatchRequest matching, AggregatePlan plan, long timeoutMillis) implements Inquiry {
     static AggregateInquiry parse(IndexDefinition definition, List<byte[]> words) {
         QueryOptions options = new QueryOptions(definition);
         AggregateRequest request = AggregateRequest.parse(words.subList(1, words.size()), (all, index) -> {
@@ -49,11 +39,6 @@ final class AggregateInquiry implements Inquiry {
         AggregatePlan plan = request.plan(new Source(definition, query, options));
         MatchRequest matching = new MatchRequest(definition, query, new HitOrder.ByScore(), plan.needsScores());
         return new AggregateInquiry(matching, plan, options.timeoutMillis());
-    }
-
-    @Override
-    public long timeoutMillis() {
-        return timeoutMillis;
     }
 
     @Override

@@ -22,16 +22,6 @@ import org.apache.lucene.search.Query;
  */
 record InfoInquiry(IndexDefinition definition, InfoReply.Cursors cursors) implements Inquiry {
     @Override
-    public long timeoutMillis() {
-        return -1;
-    }
-
-    @Override
-    public List<String> paths() {
-        return List.of();
-    }
-
-    @Override
     public byte[] answer(LocalIndex index, Scope scope) throws IOException {
         AnswerWriter out = new AnswerWriter(scope.allowance());
         out.integer(index.read(snapshot -> {

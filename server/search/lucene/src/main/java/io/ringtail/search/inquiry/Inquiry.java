@@ -11,10 +11,14 @@ import java.util.List;
  */
 public interface Inquiry {
     /** What the request's TIMEOUT says: 0 for no limit, and negative if it has none. */
-    long timeoutMillis();
+    default long timeoutMillis() {
+        return -1;
+    }
 
     /** The JSON paths that the request names beyond the schema. The server checks their syntax. */
-    List<String> paths();
+    default List<String> paths() {
+        return List.of();
+    }
 
     /** One node's part, as bytes that may travel. */
     byte[] answer(LocalIndex index, Scope scope) throws IOException;

@@ -31,16 +31,6 @@ record TagValuesInquiry(SchemaField field) implements Inquiry {
     private static final int TAG_BYTES = 80;
 
     @Override
-    public long timeoutMillis() {
-        return -1;
-    }
-
-    @Override
-    public List<String> paths() {
-        return List.of();
-    }
-
-    @Override
     public byte[] answer(LocalIndex index, Scope scope) throws IOException {
         return index.read(snapshot -> {
             AnswerWriter out = new AnswerWriter(scope.allowance());
