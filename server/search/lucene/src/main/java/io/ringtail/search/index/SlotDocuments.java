@@ -2,6 +2,7 @@ package io.ringtail.search.index;
 
 import io.ringtail.search.content.DocumentId;
 import io.ringtail.search.document.DocumentLayout;
+import io.ringtail.search.document.RequestQuery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,7 +20,6 @@ import org.apache.lucene.search.ConstantScoreWeight;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
-import org.apache.lucene.search.QueryVisitor;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.search.Weight;
@@ -97,7 +97,7 @@ final class SlotDocuments {
     }
 
     /** Serves only the reader for which it was made. */
-    private static final class InSlots extends Query {
+    private static final class InSlots extends RequestQuery {
         private final List<Known> segments;
 
         InSlots(List<Known> segments) {
@@ -121,26 +121,6 @@ final class SlotDocuments {
                     return false;
                 }
             };
-        }
-
-        @Override
-        public void visit(QueryVisitor visitor) {
-            visitor.visitLeaf(this);
-        }
-
-        @Override
-        public String toString(String field) {
-            return "in slots";
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return this == other;
-        }
-
-        @Override
-        public int hashCode() {
-            return System.identityHashCode(this);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ringtail.search.match;
 
 import io.ringtail.search.document.DocumentLayout;
+import io.ringtail.search.document.RequestQuery;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.WorkMeter;

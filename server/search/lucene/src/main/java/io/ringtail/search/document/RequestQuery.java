@@ -1,4 +1,4 @@
-package io.ringtail.search.match;
+package io.ringtail.search.document;
 
 import java.io.IOException;
 import org.apache.lucene.search.IndexSearcher;
@@ -11,12 +11,12 @@ import org.apache.lucene.search.Weight;
  * A Lucene query that serves one request. It is equal only to itself, and Lucene neither rewrites nor counts what is
  * inside of it. Confined to the thread that runs the request.
  */
-abstract class RequestQuery extends Query {
+public abstract class RequestQuery extends Query {
     /**
      * Hides a query that needs no rewriting. Lucene's bound on the clauses of a query is static, and too low for the
-     * words of a long question in several fields. {@link QueryTranslator} has a bound of its own.
+     * words of a long question in several fields. {@code QueryTranslator} has a bound of its own.
      */
-    static Query opaque(Query query) {
+    public static Query opaque(Query query) {
         return new RequestQuery() {
             @Override
             public Weight createWeight(IndexSearcher searcher, ScoreMode mode, float boost) throws IOException {
