@@ -13,28 +13,17 @@ import org.jspecify.annotations.Nullable;
  * the first stage on its matches, and sends the state of that stage: its groups, or its best rows. The client's node
  * merges the states, and runs the other stages. One node alone takes the same path. With a KNN query the first stage is
  * only the window of the nearest rows, because no step may see a row that a nearer row of another node displaces.
+ *
+ * @param cursor null unless the request says WITHCURSOR
  */
-public final class AggregatePlan {
-    private final RowLoader loader;
-    private final List<PipelineStage> stages;
-    private final RowLayout layout;
-    private final @Nullable CursorOptions cursor;
-
-    AggregatePlan(RowLoader loader, List<PipelineStage> stages, RowLayout layout, @Nullable CursorOptions cursor) {
-        this.loader = loader;
-        this.stages = stages;
-        this.layout = layout;
-        this.cursor = cursor;
-    }
-
+public record AggregatePlan(
+        RowLoader loader,
+        List<PipelineStage> stages,
+        RowLayout layout,
+        @Nullable CursorOptions cursor) {
     /** What must be read of each match. */
     public Selection selection() {
         return loader.selection();
-    }
-
-    /** False if the selection is empty, so that the store need not be asked. */
-    public boolean needsContent() {
-        return selection().isWhole() || !selection().names().isEmpty();
     }
 
     public boolean needsScores() {
@@ -44,11 +33,6 @@ public final class AggregatePlan {
     /** The JSON paths that the request names beyond the schema. Their syntax is not checked here. */
     public List<String> paths() {
         return loader.paths();
-    }
-
-    /** Null unless the request says WITHCURSOR. */
-    public @Nullable CursorOptions cursor() {
-        return cursor;
     }
 
     /** Begins the part of one node. */

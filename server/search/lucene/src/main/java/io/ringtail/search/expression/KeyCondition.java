@@ -6,18 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The FILTER of an index, which says whether a key belongs to the index. Immutable. */
-public final class KeyCondition {
+/**
+ * The FILTER of an index, which says whether a key belongs to the index. Immutable.
+ *
+ * @param properties those that the condition reads beside the key
+ */
+public record KeyCondition(ExpressionNode expression, List<String> properties) {
     /** The property that holds the name of the key. */
     public static final String KEY_PROPERTY = "__key";
-
-    private final ExpressionNode expression;
-    private final List<String> properties;
-
-    private KeyCondition(ExpressionNode expression, List<String> properties) {
-        this.expression = expression;
-        this.properties = properties;
-    }
 
     /** Throws a SearchException if the text is no expression. */
     public static KeyCondition parse(byte[] text) {
@@ -26,11 +22,6 @@ public final class KeyCondition {
         ExpressionNode expression =
                 ExpressionParser.parse(text, name -> columns.computeIfAbsent(name, _ -> columns.size()), _ -> null);
         return new KeyCondition(expression, columns.keySet().stream().skip(1).toList());
-    }
-
-    /** The properties that the condition reads beside the key. */
-    public List<String> properties() {
-        return properties;
     }
 
     /**

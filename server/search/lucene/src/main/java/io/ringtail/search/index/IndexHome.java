@@ -32,14 +32,14 @@ public final class IndexHome {
      * @param merges one thread of low priority, or the caller's in a simulation
      */
     public static IndexHome at(Path directory, long bufferBytes, long mergeBytes, Executor merges) {
-        SharedResources resources = new SharedResources(bufferBytes, mergeBytes, merges);
+        SharedResources resources = SharedResources.of(bufferBytes, mergeBytes, merges);
         return new IndexHome(new IndexStorage.OnDisk(directory, resources.cache()), resources);
     }
 
     /** For simulations: merges run in the caller's thread. What was committed outlives a closed index. */
     public static IndexHome inMemory() {
         return new IndexHome(
-                new IndexStorage.InMemory(), new SharedResources(SIMULATED_BYTES, SIMULATED_BYTES, Runnable::run));
+                new IndexStorage.InMemory(), SharedResources.of(SIMULATED_BYTES, SIMULATED_BYTES, Runnable::run));
     }
 
     /** Whether Lucene is on the class path. A program that embeds a node may have left it out. */

@@ -4,16 +4,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The memory and the merge thread that all indexes of a node share. Safe for concurrent use. */
-final class SharedResources {
+/**
+ * The memory and the merge thread that all indexes of a node share. Safe for concurrent use.
+ *
+ * @param longMerges the count of merges that are not brief, and run in the merge thread or wait for it
+ */
+record SharedResources(
+        BufferBudget buffers, FileCache cache, long mergeBytes, Executor mergeThread, AtomicInteger longMerges) {
     /** The share of the buffers' budget that small files may take. */
     private static final int FILE_CACHE_DIVISOR = 4;
-
-    private final BufferBudget buffers;
-    private final FileCache cache;
-    private final long mergeBytes;
-    private final Executor mergeThread;
-    private final AtomicInteger longMerges = new AtomicInteger();
 
     /** Counts the bytes of the files that lie on the heap. */
     static final class FileCache {
@@ -32,32 +31,9 @@ final class SharedResources {
         }
     }
 
-    SharedResources(long bufferBytes, long mergeBytes, Executor mergeThread) {
+    static SharedResources of(long bufferBytes, long mergeBytes, Executor mergeThread) {
         long cacheBytes = bufferBytes / FILE_CACHE_DIVISOR;
-        buffers = new BufferBudget(bufferBytes - cacheBytes);
-        cache = new FileCache(cacheBytes);
-        this.mergeBytes = mergeBytes;
-        this.mergeThread = mergeThread;
-    }
-
-    BufferBudget buffers() {
-        return buffers;
-    }
-
-    FileCache cache() {
-        return cache;
-    }
-
-    long mergeBytes() {
-        return mergeBytes;
-    }
-
-    Executor mergeThread() {
-        return mergeThread;
-    }
-
-    /** The count of merges that are not brief, and run in the merge thread or wait for it. */
-    AtomicInteger longMerges() {
-        return longMerges;
+        BufferBudget buffers = new BufferBudget(bufferBytes - cacheBytes);
+        return new SharedResources(buffers, new FileCache(cacheBytes), mergeBytes, mergeThread, new AtomicInteger());
     }
 }

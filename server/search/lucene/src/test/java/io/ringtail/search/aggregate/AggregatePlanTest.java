@@ -72,8 +72,8 @@ class AggregatePlanTest {
         AggregatePlan plan = json.plan("LOAD * LOAD 2 @age $.x");
         assertThat(plan.selection()).isEqualTo(new Selection(true, List.of("$.age", "$.x")));
         assertThat(plan.paths()).containsExactly("$", "$.x");
-        assertThat(json.plan("LOAD 1 __key GROUPBY 0 REDUCE COUNT 0").needsContent())
-                .isFalse();
+        assertThat(json.plan("LOAD 1 __key GROUPBY 0 REDUCE COUNT 0").selection())
+                .isEqualTo(new Selection(false, List.of()));
     }
 
     @Test
