@@ -85,16 +85,8 @@ enum InfixOperator {
         if (left instanceof Datum.Items && right instanceof Datum.Items) {
             return Datum.compare(left, right);
         }
-        return Arrays.compareUnsigned(comparedText(left), comparedText(right));
-    }
-
-    /** Redis compares an array with a scalar as if the array were the empty string. */
-    private static byte[] comparedText(Datum value) {
-        return switch (value) {
-            case Datum.Text text -> text.bytes();
-            case Datum.Numeric number -> NumberSpelling.format(number.value());
-            case Datum.Items _, Datum.Absent _ -> new byte[0];
-        };
+        // Redis compares an array with a scalar as if the array were the empty string.
+        return Arrays.compareUnsigned(TextFunctions.printed(left), TextFunctions.printed(right));
     }
 
     /** Redis Stack answers NaN to every division by zero, and never an infinity. */

@@ -11,13 +11,14 @@ import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
 
 /** Tells damaged files from other failures, such as a full disk. It has no state. */
-final class IndexDamage {
+public final class IndexDamage {
     /** Lucene wraps a failure a few times at most. */
     private static final int CAUSES_MAX = 16;
 
     private IndexDamage() {}
 
-    static boolean isDamage(Throwable failure) {
+    /** Whether a failure of an index comes from damaged or missing files, and not from a full or failing disk. */
+    public static boolean isDamage(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
             if (cause instanceof CorruptIndexException

@@ -67,12 +67,7 @@ sealed interface IndexStorage {
 
         @Override
         public Directory open(String name) {
-            Directory directory = directories.get(name);
-            if (directory == null) {
-                directory = Directories.inMemory();
-                directories.put(name, directory);
-            }
-            return directory;
+            return directories.computeIfAbsent(name, _ -> Directories.inMemory());
         }
 
         @Override

@@ -103,11 +103,6 @@ public final class LocalIndex implements Closeable {
         rests = snapshot.statistics(0).vectorsOutsideGraphs() > 0 ? 0 : RESTS_BEFORE_CLOSING;
     }
 
-    /** Whether a failure of an index comes from damaged or missing files, and not from a full or failing disk. */
-    public static boolean isDamage(Throwable failure) {
-        return IndexDamage.isDamage(failure);
-    }
-
     /** Why files were deleted when the index was opened, or null if none were. */
     public @Nullable String discarded() {
         return discarded;

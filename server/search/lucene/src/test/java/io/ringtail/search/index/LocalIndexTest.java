@@ -124,7 +124,7 @@ class LocalIndexTest {
             assertThat(index.discarded()).isNotNull();
             assertThat(index.statistics().documents()).isZero();
         }
-        assertThat(LocalIndex.isDamage(new IOException("No space left on device")))
+        assertThat(IndexDamage.isDamage(new IOException("No space left on device")))
                 .isFalse();
     }
 

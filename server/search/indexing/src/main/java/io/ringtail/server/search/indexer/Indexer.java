@@ -14,8 +14,8 @@ import io.ringtail.engine.record.Inodes;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.sstable.Lookup;
+import io.ringtail.search.index.IndexDamage;
 import io.ringtail.search.index.IndexHome;
-import io.ringtail.search.index.LocalIndex;
 import io.ringtail.server.command.service.Indexing;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.search.catalog.Indexes;
@@ -324,7 +324,7 @@ public final class Indexer {
         }
         failure = cause instanceof IOException ? String.valueOf(cause.getMessage()) : cause.toString();
         failedNanos = loop.nanoTime();
-        if (LocalIndex.isDamage(cause)) {
+        if (IndexDamage.isDamage(cause)) {
             indexes.all().forEach(indexes::discard);
         }
         closeIndexes();

@@ -5,7 +5,7 @@ import io.ringtail.engine.changes.ChangePage;
 import io.ringtail.search.content.Content;
 import io.ringtail.search.content.ContentSource;
 import io.ringtail.search.content.Selection;
-import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.index.IndexDamage;
 import io.ringtail.search.inquiry.Inquiry;
 import io.ringtail.search.inquiry.Scope;
 import io.ringtail.server.search.catalog.IndexPlacement;
@@ -163,7 +163,7 @@ public final class SharesHere {
         } catch (KeyReader.UnreadableException e) {
             return share.refused(Reason.BUSY, String.valueOf(e.getMessage()));
         } catch (IOException | UncheckedIOException e) {
-            if (LocalIndex.isDamage(e)) {
+            if (IndexDamage.isDamage(e)) {
                 ready.indexes().discard(work.index);
                 return share.refused(Reason.BUILDING, "the index was damaged, and is being built again");
             }

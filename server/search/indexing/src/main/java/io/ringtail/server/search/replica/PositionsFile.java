@@ -1,5 +1,6 @@
 package io.ringtail.server.search.replica;
 
+import io.ringtail.cluster.changes.PageHeader;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
@@ -25,7 +26,8 @@ record PositionsFile(Store store, SmallFile file) {
         MessageWriter out = new MessageWriter().writeLong(topology.clusterId()).writeLong(topology.epoch());
         out.writeVarint(lists.size());
         for (FollowedList list : lists) {
-            write(out.writeLong(list.memberId), list.position).writeVarint(list.proven.size());
+            PageHeader.writePosition(out.writeLong(list.memberId), list.position);
+            out.writeVarint(list.proven.size());
             list.proven.forEach((indexId, partitions) -> {
                 byte[] bits = partitions.toByteArray();
                 out.writeLong(indexId).writeBytes(bits, 0, bits.length);
@@ -39,9 +41,9 @@ record PositionsFile(Store store, SmallFile file) {
         ChangePosition own = store.changeList().read(ChangePosition.NONE, 0).next();
         long ignored = store.append();
         store.awaitDurable();
-        file.write(write(new MessageWriter(), own)
-                .writeRaw(encoded, 0, encoded.length)
-                .toByteArray());
+        MessageWriter out = new MessageWriter();
+        PageHeader.writePosition(out, own);
+        file.write(out.writeRaw(encoded, 0, encoded.length).toByteArray());
     }
 
     /**
@@ -53,7 +55,7 @@ record PositionsFile(Store store, SmallFile file) {
             byte[] bytes = file.read();
             MessageReader in = new MessageReader().wrap(bytes, 0, bytes.length);
             if (bytes.length == 0
-                    || store.changeList().read(readPosition(in), 0).isBroken()
+                    || store.changeList().read(PageHeader.readPosition(in), 0).isBroken()
                     || in.readLong() != topology.clusterId()
                     || in.readLong() != topology.epoch()) {
                 return List.of();
@@ -70,18 +72,10 @@ record PositionsFile(Store store, SmallFile file) {
 
     private static FollowedList readList(MessageReader in) {
         FollowedList list = new FollowedList(in.readLong());
-        list.position = readPosition(in);
+        list.position = PageHeader.readPosition(in);
         for (int left = in.readVarint(in.remaining()); left > 0; left--) {
             list.proven.put(in.readLong(), BitSet.valueOf(in.readBytes(SET_BYTES_MAX)));
         }
         return list;
-    }
-
-    private static MessageWriter write(MessageWriter out, ChangePosition position) {
-        return out.writeLong(position.mark()).writeLong(position.offset());
-    }
-
-    private static ChangePosition readPosition(MessageReader in) {
-        return new ChangePosition(in.readLong(), in.readLong());
     }
 }
