@@ -27,7 +27,7 @@ public final class KeyPositions {
     /** Finds the keys that follow their number, which is argument {@code index}. */
     public static Command.KeyFinder countedAt(int index) {
         return (request, keys) -> {
-            long count = Numbers.longOr(request, index, 0);
+            long count = index < request.count() ? Numbers.longOr(request, index, 0) : 0;
             for (int i = 1; i <= count && count < request.count() - index; i++) {
                 keys.accept(index + i);
             }

@@ -12,6 +12,7 @@ import static io.ringtail.server.command.CommandFlag.WHILE_SUBSCRIBED;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.data.KeyCommands;
 import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.Services;
@@ -192,14 +193,7 @@ final class ConnectionCommands {
     }
 
     private void select(Call call) {
-        long index = call.integer(1);
-        if (index != (int) index) {
-            throw new CommandException("ERR value is out of range, value must between -2147483648 and 2147483647");
-        }
-        if (index < 0 || index >= call.databaseCount()) {
-            throw new CommandException("ERR DB index is out of range");
-        }
-        call.select((int) index);
+        call.select(KeyCommands.database(call, 1));
         call.reply().ok();
     }
 }

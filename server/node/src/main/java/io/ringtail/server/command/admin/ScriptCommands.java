@@ -10,7 +10,6 @@ import static io.ringtail.server.command.CommandFlag.WRITE;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.lua.Script;
 import io.ringtail.lua.ScriptException;
-import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -19,12 +18,11 @@ import io.ringtail.server.command.CommandHandler;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.Concern;
 import io.ringtail.server.command.HelpText;
-import io.ringtail.server.command.Numbers;
+import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.service.Subcommands;
 import io.ringtail.server.script.LoggingHost;
 import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.script.Scripts;
-import java.util.function.IntConsumer;
 
 /** {@code SCRIPT}, and the entries of the commands that run scripts. Safe for concurrent use. */
 final class ScriptCommands {
@@ -64,21 +62,12 @@ final class ScriptCommands {
         };
         table.add(name, -3, none)
                 .flags(SCRIPT, NOSCRIPT, WRITE)
-                .keyFinder(ScriptCommands::findKeys)
+                .keyFinder(KeyPositions.countedAt(2))
                 .docs(GROUP, since, "Depends on the script", "Runs " + what + ".", syntax);
         table.add(name + "_ro", -3, none)
                 .flags(SCRIPT, NOSCRIPT, READONLY)
-                .keyFinder(ScriptCommands::findKeys)
+                .keyFinder(KeyPositions.countedAt(2))
                 .docs(GROUP, "7.0.0", "Depends on the script", "Runs " + what + " that only reads.", syntax);
-    }
-
-    private static void findKeys(Request request, IntConsumer keys) {
-        if (request.count() > 3 && Numbers.isLong(request.array(), request.offset(2), request.size(2))) {
-            long count = Numbers.parseLong(request.array(), request.offset(2), request.size(2));
-            for (int i = 0; i < count && count <= request.count() - 3; i++) {
-                keys.accept(3 + i);
-            }
-        }
     }
 
     static Subcommands container(CommandTable table, String name, String since, String summary) {

@@ -181,10 +181,7 @@ final class ServerCommands {
         if (local < 0 || local > 1) {
             throw new CommandException("ERR value is out of range, value must between 0 and 1");
         }
-        long replicas = call.integer(2);
-        if (replicas < 0) {
-            throw new CommandException("ERR value is out of range, must be positive");
-        }
+        long replicas = call.integerAtLeast(2, 0, "ERR value is out of range, must be positive");
         long timeoutMillis = Arguments.timeoutMillis(call, 3);
         SyncedCopies synced = call.execution()
                 .acknowledgements()

@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use.
  */
 public final class ClusterCommands {
-    private static final int SLOT_SHIFT = 50;
 
     /** An empty array. */
     private static final byte[] NOTHING = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -130,8 +129,7 @@ public final class ClusterCommands {
 
     private RecordCursor scan(Call call, int slot) {
         checkIsMember(services);
-        long from = (long) slot << SLOT_SHIFT;
-        return call.data().scan(call.database(), from, from + (1L << SLOT_SHIFT) - 1);
+        return call.data().scan(call.database(), HashSlot.firstToken(slot), HashSlot.lastToken(slot));
     }
 
     private void countKeys(Call call) {
@@ -146,10 +144,7 @@ public final class ClusterCommands {
 
     private void keys(Call call) {
         int slot = slot(call, 2);
-        long max = call.integer(3);
-        if (max < 0) {
-            throw new CommandException("ERR Invalid number of keys");
-        }
+        long max = call.integerAtLeast(3, 0, "ERR Invalid number of keys");
         List<byte[]> keys = new ArrayList<>();
         try (RecordCursor cursor = scan(call, slot)) {
             while (keys.size() < max && cursor.next()) {

@@ -159,10 +159,8 @@ public final class SiblingCommands {
             }
             if (call.is(i, "CONTEXT") && seen == null) {
                 seen = read(key, call.bytes(i + 1));
-            } else if ((call.is(i, "EX") || call.is(i, "PX")) && expireAtMillis == 0) {
-                expireAtMillis = ExpireTime.ofOption(call, i + 1, call.is(i, "EX"), true, "rt.set");
-            } else if ((call.is(i, "EXAT") || call.is(i, "PXAT")) && expireAtMillis == 0) {
-                expireAtMillis = ExpireTime.ofOption(call, i + 1, call.is(i, "EXAT"), false, "rt.set");
+            } else if (ExpireTime.isNamed(call, i) && expireAtMillis == 0) {
+                expireAtMillis = ExpireTime.ofNamed(call, i, "rt.set");
             } else {
                 throw CommandException.SYNTAX;
             }

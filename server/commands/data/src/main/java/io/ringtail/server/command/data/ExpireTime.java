@@ -27,12 +27,12 @@ public final class ExpireTime {
     }
 
     /** Whether an argument is {@code EX}, {@code PX}, {@code EXAT} or {@code PXAT}. */
-    static boolean isNamed(Call call, int index) {
+    public static boolean isNamed(Call call, int index) {
         return call.is(index, "EX") || call.is(index, "PX") || call.is(index, "EXAT") || call.is(index, "PXAT");
     }
 
     /** {@link #ofOption} of the time behind such an argument. */
-    static long ofNamed(Call call, int name, String command) {
+    public static long ofNamed(Call call, int name, String command) {
         boolean seconds = call.is(name, "EX") || call.is(name, "EXAT");
         return ofOption(call, name + 1, seconds, call.is(name, "EX") || call.is(name, "PX"), command);
     }

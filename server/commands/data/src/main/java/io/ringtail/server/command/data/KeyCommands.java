@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 /**
  * Keys deleted, looked for, renamed and copied. Stateless; each handler is confined to the thread that runs its call.
  */
-final class KeyCommands {
+public final class KeyCommands {
     private static final CommandException SAME_OBJECT =
             new CommandException("ERR source and destination objects are the same");
     static final CommandException DATABASE_OUT_OF_RANGE = new CommandException("ERR DB index is out of range");
@@ -229,7 +229,8 @@ final class KeyCommands {
                 request.offset(2) + request.size(2));
     }
 
-    private static int database(Call call, int index) {
+    /** Argument {@code index} as the number of a database. */
+    public static int database(Call call, int index) {
         long database = call.integer(index);
         if (database < Integer.MIN_VALUE || database > Integer.MAX_VALUE) {
             throw new CommandException("ERR value is out of range, value must between " + Integer.MIN_VALUE + " and "
