@@ -54,6 +54,11 @@ public abstract class ModuleTree extends OpenTree {
         }
     }
 
+    /** Whose share a change goes to. */
+    protected final int writer() {
+        return isChangedAlone() ? WriterShares.ORDERED_WRITER : tree.writer();
+    }
+
     /** A copy of the numbers that the tree keeps beside its entries. */
     public final long[] summary() {
         long[] numbers = new long[summarySize];

@@ -32,9 +32,11 @@ public final class Numbers {
 
     /** The integer that an argument is; {@code otherwise} if it is none. */
     public static long longOr(Request request, int index, long otherwise) {
-        int offset = request.offset(index);
-        int size = request.size(index);
-        return isLong(request.array(), offset, size) ? parseLong(request.array(), offset, size) : otherwise;
+        return longOr(request.array(), request.offset(index), request.size(index), otherwise);
+    }
+
+    public static long longOr(byte[] array, int offset, int size, long otherwise) {
+        return isLong(array, offset, size) ? parseLong(array, offset, size) : otherwise;
     }
 
     /** Writes the decimal digits of {@code value} to the beginning of {@code into}; returns how many bytes that are. */

@@ -36,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Made for one command and dropped with it: after {@link #parse} the value is {@code array()[offset(), offset() +
  * size())}, or {@link #elements}.
+ *
+ * @param elements null unless it is a collection
  */
-public final class DumpPayload {
+public record DumpPayload(int type, RdbReader string, @Nullable ElementChanges elements) {
     static final CommandException WRONG_CHECKSUM = new CommandException("ERR DUMP payload version or checksum are wrong");
 
     /**
@@ -64,16 +66,6 @@ public final class DumpPayload {
     /** The greatest type byte that is known to stand for a value. */
     private static final int MAX_TYPE = 28;
 
-    private final int type;
-    private final RdbReader string;
-    private final @Nullable ElementChanges elements;
-
-    private DumpPayload(int type, RdbReader string, @Nullable ElementChanges elements) {
-        this.type = type;
-        this.string = string;
-        this.elements = elements;
-    }
-
     public byte[] array() {
         return string.array();
     }
@@ -84,11 +76,6 @@ public final class DumpPayload {
 
     public int size() {
         return string.size();
-    }
-
-    /** The elements, when it is a collection; else null. */
-    public @Nullable ElementChanges elements() {
-        return elements;
     }
 
     /** The type, when it is a list, a sorted set or a stream; else null. */

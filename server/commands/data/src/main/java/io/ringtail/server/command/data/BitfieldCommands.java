@@ -146,10 +146,7 @@ final class BitfieldCommands {
         int offset = request.offset(index);
         int size = request.size(index);
         byte kind = size == 0 ? 0 : request.array()[offset];
-        if ((kind != 'i' && kind != 'u') || !Numbers.isLong(request.array(), offset + 1, size - 1)) {
-            throw INVALID_TYPE;
-        }
-        long width = Numbers.parseLong(request.array(), offset + 1, size - 1);
+        long width = kind == 'i' || kind == 'u' ? Numbers.longOr(request.array(), offset + 1, size - 1, 0) : 0;
         if (width < 1 || width > (kind == 'i' ? 64 : 63)) {
             throw INVALID_TYPE;
         }

@@ -73,11 +73,7 @@ final class BitmapCommands {
     }
 
     static long bitOffset(Call call, int textOffset, int textSize) {
-        byte[] array = call.request().array();
-        if (!Numbers.isLong(array, textOffset, textSize)) {
-            throw OFFSET_OUT_OF_RANGE;
-        }
-        return checkBitOffset(call, Numbers.parseLong(array, textOffset, textSize));
+        return checkBitOffset(call, Numbers.longOr(call.request().array(), textOffset, textSize, -1));
     }
 
     static long checkBitOffset(Call call, long offset) {

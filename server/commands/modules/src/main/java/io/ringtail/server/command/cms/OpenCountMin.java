@@ -118,10 +118,6 @@ final class OpenCountMin extends ModuleTree {
         return counter(shares, index);
     }
 
-    private int writer() {
-        return isChangedAlone() ? WriterShares.ORDERED_WRITER : tree.writer();
-    }
-
     private static long counter(WriterShares shares, int index) {
         long sum = 0;
         for (int share = 0; share < shares.count(); share++) {

@@ -122,10 +122,6 @@ final class OpenDigest extends ModuleTree {
 
     // ---- changing
 
-    private int writer() {
-        return isChangedAlone() ? WriterShares.ORDERED_WRITER : tree.writer();
-    }
-
     /** Uses {@code added} up. */
     void add(Centroids added) {
         int writer = writer();

@@ -9,7 +9,6 @@ import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Tree;
 import io.ringtail.server.collection.Grid;
 import io.ringtail.server.collection.ModuleTree;
-import io.ringtail.server.collection.WriterShares;
 import io.ringtail.server.command.topk.TopItems.Listed;
 import java.util.Arrays;
 import java.util.List;
@@ -123,8 +122,7 @@ final class OpenTopK extends ModuleTree {
         long hash = MemberKeys.hash(item, offset, size);
         long addition = tree.summary(ADDITIONS) + 1;
         tree.summary(ADDITIONS, addition);
-        int writer = isChangedAlone() ? WriterShares.ORDERED_WRITER : tree.writer();
-        long count = counts.add(tree, writer, hash, increment, decay(), Grid.random(~hash, addition), progress);
+        long count = counts.add(tree, writer(), hash, increment, decay(), Grid.random(~hash, addition), progress);
         byte[] expelled = items.offer(tree, k(), new Listed(hash, count, addition), item, offset, size);
         worked(items.takeWrittenBytes() / BYTES_OF_STEP);
         return expelled;
