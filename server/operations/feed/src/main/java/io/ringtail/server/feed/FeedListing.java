@@ -8,6 +8,7 @@ import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.service.ChangeReaders.FeedFigures;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.Survey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.function.Supplier;
 final class FeedListing {
 
     private static final int TEXT_BYTES_MAX = 4096;
-    private static final int FIELDS = 9;
 
     private final ClusterNode node;
     private final Survey survey;
@@ -83,25 +83,16 @@ final class FeedListing {
     }
 
     private static void write(ReplyWriter out, FeedEntry feed, Report report) {
-        out.mapHeader(FIELDS);
-        text(out, "name", IndexEntry.bytes(feed.name()));
-        number(out, "db", feed.database());
-        text(out, "prefix", IndexEntry.bytes(feed.prefix()));
-        text(out, "stream", IndexEntry.bytes(feed.stream()));
-        number(out, "maxlen", feed.lengthMax());
-        text(out, "node", IndexEntry.bytes(report.member));
-        text(out, "state", IndexEntry.bytes(report.figures.state()));
-        number(out, "behind", report.figures.behindMillis());
-        text(out, "error", report.figures.obstacle().getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static void text(ReplyWriter out, String name, byte[] value) {
-        out.bulk(name);
-        out.bulk(value);
-    }
-
-    private static void number(ReplyWriter out, String name, long value) {
-        out.bulk(name);
-        out.integer(value);
+        new Fields()
+                .add("name", IndexEntry.bytes(feed.name()))
+                .add("db", feed.database())
+                .add("prefix", IndexEntry.bytes(feed.prefix()))
+                .add("stream", IndexEntry.bytes(feed.stream()))
+                .add("maxlen", feed.lengthMax())
+                .add("node", IndexEntry.bytes(report.member))
+                .add("state", IndexEntry.bytes(report.figures.state()))
+                .add("behind", report.figures.behindMillis())
+                .add("error", report.figures.obstacle().getBytes(StandardCharsets.UTF_8))
+                .writeTo(out);
     }
 }

@@ -1,6 +1,5 @@
 package io.ringtail.server.migration;
 
-import io.ringtail.server.remote.Endpoint;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -12,10 +11,6 @@ final class Backoff {
     private final long patienceNanos;
     private long pauseNanos;
     private long firstFailureNanos;
-
-    Backoff(Endpoint server) {
-        this(server.timeoutMillis());
-    }
 
     Backoff(int patienceMillis) {
         patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);

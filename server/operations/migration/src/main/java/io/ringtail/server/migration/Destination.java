@@ -91,7 +91,7 @@ final class Destination {
     }
 
     Backoff backoff() {
-        return new Backoff(server.endpoint());
+        return new Backoff(server.endpoint().timeoutMillis());
     }
 
     Set<KeyName> leftOutKeys() {

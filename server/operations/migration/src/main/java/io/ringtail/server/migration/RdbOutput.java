@@ -1,5 +1,9 @@
 package io.ringtail.server.migration;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.ringtail.server.command.dump.Crc64;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.OlderPayloads;
@@ -13,6 +17,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +50,7 @@ public final class RdbOutput implements KeyExport.Sink {
 
     /** Only its owner can read it, and it goes when it is closed, or with the process. */
     public static FileChannel temporaryFile(Path directory) throws IOException {
-        return Spool.temporaryFile(directory);
+        return FileChannel.open(Files.createTempFile(directory, "ringtail-", ".tmp"), READ, WRITE, DELETE_ON_CLOSE);
     }
 
     /** For the values that follow. */

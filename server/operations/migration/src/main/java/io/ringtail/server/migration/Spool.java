@@ -1,16 +1,11 @@
 package io.ringtail.server.migration;
 
-import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import io.ringtail.server.config.FileFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,18 +26,13 @@ final class Spool extends InputStream {
 
     Spool(Path directory) throws IOException {
         this.directory = directory;
-        files.add(temporaryFile(directory));
-    }
-
-    /** Only its owner can read it, and it goes with the process. */
-    static FileChannel temporaryFile(Path directory) throws IOException {
-        return FileChannel.open(Files.createTempFile(directory, "ringtail-", ".tmp"), READ, WRITE, DELETE_ON_CLOSE);
+        files.add(RdbOutput.temporaryFile(directory));
     }
 
     synchronized void write(byte[] bytes, int count) throws IOException {
         try {
             if (files.getLast().position() >= FILE_BYTES) {
-                files.add(temporaryFile(directory));
+                files.add(RdbOutput.temporaryFile(directory));
             }
             Channels.newOutputStream(files.getLast()).write(bytes, 0, count);
         } catch (IOException e) {
