@@ -2,7 +2,7 @@ package io.ringtail.search.index;
 
 import io.ringtail.search.content.DocumentId;
 import io.ringtail.search.document.DocumentLayout;
-import io.ringtail.search.document.RequestQuery;
+import io.ringtail.search.vector.RequestQuery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package io.ringtail.search.match;
 
-import io.ringtail.search.document.RequestQuery;
+import io.ringtail.search.vector.RequestQuery;
 import java.io.IOException;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;

@@ -1,7 +1,6 @@
 package io.ringtail.search.match;
 
 import io.ringtail.search.document.DocumentLayout;
-import io.ringtail.search.document.RequestQuery;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.WorkMeter;
@@ -9,6 +8,7 @@ import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.Proximity;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.WordStemmer;
+import io.ringtail.search.vector.RequestQuery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

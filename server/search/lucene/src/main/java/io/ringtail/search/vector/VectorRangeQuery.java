@@ -9,8 +9,6 @@ import org.apache.lucene.search.ConstantScoreScorerSupplier;
 import org.apache.lucene.search.ConstantScoreWeight;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.search.Query;
-import org.apache.lucene.search.QueryVisitor;
 import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.ScorerSupplier;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the thread of the request, whose allowance it holds. So it equals only itself, and is never cached.
  */
-final class VectorRangeQuery extends Query {
+final class VectorRangeQuery extends RequestQuery {
     private static final int FIRST_BEAM_WIDTH = 64;
     private static final int BEAM_GROWTH = 4;
 
@@ -123,27 +121,5 @@ final class VectorRangeQuery extends Query {
                 return center.length;
             }
         });
-    }
-
-    @Override
-    public void visit(QueryVisitor visitor) {
-        if (visitor.acceptField(field)) {
-            visitor.visitLeaf(this);
-        }
-    }
-
-    @Override
-    public String toString(String defaultField) {
-        return field + ":[VECTOR_RANGE " + radius + "]";
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return this == other;
-    }
-
-    @Override
-    public int hashCode() {
-        return System.identityHashCode(this);
     }
 }

@@ -1,4 +1,4 @@
-package io.ringtail.search.document;
+package io.ringtail.search.vector;
 
 import java.io.IOException;
 import org.apache.lucene.search.IndexSearcher;
