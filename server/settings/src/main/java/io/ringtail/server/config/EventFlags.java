@@ -1,7 +1,7 @@
 package io.ringtail.server.config;
 
 /** The letters of {@code notify-keyspace-events}. Pure. */
-public final class EventFlags implements SettingType {
+public final class EventFlags {
     /** What {@code A} stands for. */
     private static final String ALL = "g$lshzxetd";
 
@@ -10,6 +10,8 @@ public final class EventFlags implements SettingType {
 
     /** {@code a} is for arrays, which do not exist here. */
     private static final String ORDER = ALL + "anocKEm" + SUBKEYS;
+
+    private EventFlags() {}
 
     /** Each letter once, and {@code A} spelt out. Other characters are left out. */
     public static String spelt(String flags) {
@@ -23,16 +25,10 @@ public final class EventFlags implements SettingType {
         return letters.chars().anyMatch(letter -> flags.indexOf(letter) >= 0);
     }
 
-    @Override
-    public String canonical(String text) {
+    static String canonical(String text) {
         if (!text.chars().allMatch(letter -> letter == 'A' || ORDER.indexOf(letter) >= 0)) {
             throw new IllegalArgumentException("Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.");
         }
         return spelt(text).replace(ALL, "A");
-    }
-
-    @Override
-    public String placeholder() {
-        return "LETTERS";
     }
 }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,26 +13,27 @@ import java.util.stream.Stream;
  * What texts a setting takes, and the one form in which it keeps them.
  *
  * <p>Immutable; pure.
+ *
+ * @param placeholder what to write after the setting's name in the help, for example {@code BYTES}
  */
-public interface SettingType {
+public record SettingType(String placeholder, UnaryOperator<String> parser) {
     /**
      * The canonical form of {@code text}, which parses to itself.
      *
      * @throws IllegalArgumentException with the reason, in words that follow the setting's name
      */
-    String canonical(String text);
-
-    /** What to write after the setting's name in the help, for example {@code BYTES}. */
-    String placeholder();
+    public String canonical(String text) {
+        return parser.apply(text);
+    }
 
     /** Whether several words may stand behind the name without quotes; their placeholder ends with dots. */
-    default boolean takesWords() {
+    public boolean takesWords() {
         return placeholder().endsWith("...");
     }
 
     /** A whole number from {@code min} to {@code max}, both inclusive; {@code unit} names what it counts. */
     static SettingType number(long min, long max, String unit) {
-        return of(unit, text -> {
+        return new SettingType(unit, text -> {
             long value;
             try {
                 value = Long.parseLong(text);
@@ -45,24 +47,25 @@ public interface SettingType {
     /** A whole number from {@code min} to {@code max}, both inclusive, or the word {@code auto}. */
     static SettingType numberOrAuto(long min, long max, String unit) {
         SettingType number = number(min, max, unit);
-        return of(unit + "|auto", text -> text.equalsIgnoreCase("auto") ? "auto" : number.canonical(text));
+        return new SettingType(unit + "|auto", text -> text.equalsIgnoreCase("auto") ? "auto" : number.canonical(text));
     }
 
     /** A whole number from {@code min} to {@code max}, both inclusive, or the word {@code auto}, or {@code off}. */
     static SettingType numberOrAutoOrOff(long min, long max, String unit) {
         SettingType number = numberOrAuto(min, max, unit);
-        return of(unit + "|auto|off", text -> text.equalsIgnoreCase("off") ? "off" : number.canonical(text));
+        return new SettingType(
+                unit + "|auto|off", text -> text.equalsIgnoreCase("off") ? "off" : number.canonical(text));
     }
 
     /** A size in bytes, with or without a unit: {@code 1k} is 1000 and {@code 1kb} is 1024, likewise m, mb, g, gb. */
     static SettingType bytes(long min, long max) {
-        return of("BYTES", text -> Long.toString(inRange(parseBytes(text), min, max)));
+        return new SettingType("BYTES", text -> Long.toString(inRange(parseBytes(text), min, max)));
     }
 
     /** A whole number in that range, or several of names' each: {@code NAME:NUMBER,NAME:NUMBER}. */
     static SettingType numberOrNumbers(long min, long max, String unit) {
         SettingType number = number(min, max, unit);
-        return of(unit + "|NAME:" + unit + ",...", text -> {
+        return new SettingType(unit + "|NAME:" + unit + ",...", text -> {
             if (text.indexOf(':') < 0) {
                 return number.canonical(text);
             }
@@ -79,7 +82,7 @@ public interface SettingType {
     }
 
     static SettingType yesNo() {
-        return of("yes|no", text -> switch (text.toLowerCase(Locale.ROOT)) {
+        return new SettingType("yes|no", text -> switch (text.toLowerCase(Locale.ROOT)) {
             case "yes" -> "yes";
             case "no" -> "no";
             default -> throw new IllegalArgumentException("argument must be 'yes' or 'no'");
@@ -89,7 +92,7 @@ public interface SettingType {
     /** Yes or no. Redis also names single kinds: time and bytes are summed together here, and memory never. */
     static SettingType slotStatistics() {
         SettingType kind = oneOf("no", "yes", "cpu", "net", "mem");
-        return of("yes|no ...", text -> {
+        return new SettingType("yes|no ...", text -> {
             List<String> kinds = Stream.of(text.strip().split("\\s+", -1)).map(kind::canonical).toList();
             return List.of("no", "mem").containsAll(kinds) ? "no" : "yes";
         });
@@ -97,7 +100,7 @@ public interface SettingType {
 
     static SettingType oneOf(String... choices) {
         List<String> known = List.of(choices);
-        return of(String.join("|", choices), text -> {
+        return new SettingType(String.join("|", choices), text -> {
             String lower = text.toLowerCase(Locale.ROOT);
             if (!known.contains(lower)) {
                 throw new IllegalArgumentException(
@@ -108,12 +111,12 @@ public interface SettingType {
     }
 
     static SettingType text(String placeholder) {
-        return of(placeholder, text -> text);
+        return new SettingType(placeholder, text -> text);
     }
 
     /** A name that is shown to people and compared: 1 to {@code maxBytes} bytes, nothing that is not printed. */
     static SettingType name(String placeholder, int maxBytes) {
-        return of(placeholder, text -> {
+        return new SettingType(placeholder, text -> {
             int bytes = text.getBytes(StandardCharsets.UTF_8).length;
             if (bytes < 1 || bytes > maxBytes || text.chars().anyMatch(Character::isISOControl)) {
                 throw new IllegalArgumentException("argument must be 1 to " + maxBytes + " bytes of printable text");
@@ -130,7 +133,8 @@ public interface SettingType {
     /** The permission bits of a file, in octal. */
     static SettingType permissions() {
         SettingType octal = matching("OCTAL", "0*[0-7]{1,3}", "an octal number from 0 to 777");
-        return of(octal.placeholder(), text -> Integer.toOctalString(Integer.parseInt(octal.canonical(text), 8)));
+        return new SettingType(
+                octal.placeholder(), text -> Integer.toOctalString(Integer.parseInt(octal.canonical(text), 8)));
     }
 
     /** Three numbers from 0 to 255, with dots between them. */
@@ -150,7 +154,7 @@ public interface SettingType {
     }
 
     private static SettingType matching(String placeholder, String regex, String form) {
-        return of(placeholder, text -> {
+        return new SettingType(placeholder, text -> {
             if (!text.matches(regex)) {
                 throw new IllegalArgumentException("argument must be " + form);
             }
@@ -160,7 +164,7 @@ public interface SettingType {
 
     /** Words parted by spaces, at least one. */
     static SettingType words(String placeholder, int maxCount) {
-        return of(placeholder, text -> {
+        return new SettingType(placeholder, text -> {
             String[] words = text.strip().split("\\s+", -1);
             if (words[0].isEmpty() || words.length > maxCount) {
                 throw new IllegalArgumentException("takes 1 to " + maxCount + " words");
@@ -172,7 +176,8 @@ public interface SettingType {
     /** Numbers from 0 to 100; perhaps none. */
     static SettingType percentiles() {
         SettingType words = words("PERCENT ...", 100);
-        return of(words.placeholder(), text -> text.isBlank() ? "" : Stream.of(words.canonical(text).split(" ", -1))
+        return new SettingType(words.placeholder(), text -> text.isBlank() ? "" :
+                Stream.of(words.canonical(text).split(" ", -1))
                 .map(word -> {
                     if (!word.matches("[0-9]{1,3}(\\.[0-9]{1,9})?") || Double.parseDouble(word) > 100) {
                         throw new IllegalArgumentException("percentiles are numbers from 0 to 100");
@@ -184,7 +189,7 @@ public interface SettingType {
 
     /** A value the server has and nobody can change; asked for by clients of Redis. */
     static SettingType fixed(String value) {
-        return of("", text -> {
+        return new SettingType("", text -> {
             if (!text.equals(value)) {
                 throw new IllegalArgumentException("can't set immutable config");
             }
@@ -194,7 +199,7 @@ public interface SettingType {
 
     /** {@code client-output-buffer-limit}: class, hard limit, soft limit, soft seconds, for one or more classes. */
     static SettingType outputLimits() {
-        return of("CLASS HARD SOFT SECONDS ...", text -> {
+        return new SettingType("CLASS HARD SOFT SECONDS ...", text -> {
             String[] words = text.strip().split("\\s+", -1);
             if (words.length % 4 != 0) {
                 throw new IllegalArgumentException("wrong number of arguments");
@@ -216,21 +221,6 @@ public interface SettingType {
             }
             return String.join(" ", canonical);
         });
-    }
-
-    /** What one parser does, as a type. */
-    private static SettingType of(String placeholder, java.util.function.UnaryOperator<String> parser) {
-        return new SettingType() {
-            @Override
-            public String canonical(String text) {
-                return parser.apply(text);
-            }
-
-            @Override
-            public String placeholder() {
-                return placeholder;
-            }
-        };
     }
 
     private static long inRange(long value, long min, long max) {

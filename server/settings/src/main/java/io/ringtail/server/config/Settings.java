@@ -106,7 +106,8 @@ public final class Settings {
                     + " " + (8L << 20) + " 60",
             "bytes of replies a client may leave unread, by class, before it is closed");
     public static final Setting NOTIFY_KEYSPACE_EVENTS = changeable(
-            "notify-keyspace-events", new EventFlags(), "", "which events of keys are published, in Redis' letters");
+            "notify-keyspace-events", new SettingType("LETTERS", EventFlags::canonical), "",
+            "which events of keys are published, in Redis' letters");
     public static final Setting TRACKING_TABLE_MAX_KEYS = changeable(
             "tracking-table-max-keys",
             SettingType.number(0, Integer.MAX_VALUE, "COUNT"),
