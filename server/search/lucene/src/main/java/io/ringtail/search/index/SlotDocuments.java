@@ -16,7 +16,6 @@ import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.search.ConstantScoreScorer;
-import org.apache.lucene.search.ConstantScoreWeight;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
@@ -106,7 +105,7 @@ final class SlotDocuments {
 
         @Override
         public Weight createWeight(IndexSearcher searcher, ScoreMode mode, float boost) {
-            return new ConstantScoreWeight(this, boost) {
+            return new UncachedWeight(boost) {
                 @Override
                 public ScorerSupplier scorerSupplier(LeafReaderContext segment) {
                     Known known = segments.get(segment.ord);
@@ -116,10 +115,6 @@ final class SlotDocuments {
                     return new DefaultScorerSupplier(new ConstantScoreScorer(score(), mode, documents));
                 }
 
-                @Override
-                public boolean isCacheable(LeafReaderContext segment) {
-                    return false;
-                }
             };
         }
     }

@@ -4,7 +4,6 @@ import io.ringtail.search.vector.RequestQuery;
 import java.io.IOException;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.search.ConstantScoreWeight;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
@@ -41,7 +40,7 @@ final class CheckedQuery extends RequestQuery {
     @Override
     public Weight createWeight(IndexSearcher searcher, ScoreMode mode, float boost) throws IOException {
         Weight inner = candidates.createWeight(searcher, mode, boost);
-        return new ConstantScoreWeight(this, boost) {
+        return new UncachedWeight(boost) {
             @Override
             public @Nullable ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
                 Scorer scorer = inner.scorer(segment);
@@ -50,10 +49,6 @@ final class CheckedQuery extends RequestQuery {
                         : new DefaultScorerSupplier(new CheckedScorer(scorer, checks.apply(segment.reader())));
             }
 
-            @Override
-            public boolean isCacheable(LeafReaderContext segment) {
-                return false;
-            }
         };
     }
 

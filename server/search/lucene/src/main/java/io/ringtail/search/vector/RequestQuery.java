@@ -1,6 +1,8 @@
 package io.ringtail.search.vector;
 
 import java.io.IOException;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.search.ConstantScoreWeight;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.QueryVisitor;
@@ -23,6 +25,18 @@ public abstract class RequestQuery extends Query {
                 return query.createWeight(searcher, mode, boost);
             }
         };
+    }
+
+    /** Lucene does not cache the matches of a query that is never asked again. */
+    protected abstract class UncachedWeight extends ConstantScoreWeight {
+        protected UncachedWeight(float score) {
+            super(RequestQuery.this, score);
+        }
+
+        @Override
+        public final boolean isCacheable(LeafReaderContext segment) {
+            return false;
+        }
     }
 
     @Override
