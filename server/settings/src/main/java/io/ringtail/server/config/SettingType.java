@@ -176,15 +176,18 @@ public record SettingType(String placeholder, UnaryOperator<String> parser) {
     /** Numbers from 0 to 100; perhaps none. */
     static SettingType percentiles() {
         SettingType words = words("PERCENT ...", 100);
-        return new SettingType(words.placeholder(), text -> text.isBlank() ? "" :
-                Stream.of(words.canonical(text).split(" ", -1))
-                .map(word -> {
-                    if (!word.matches("[0-9]{1,3}(\\.[0-9]{1,9})?") || Double.parseDouble(word) > 100) {
-                        throw new IllegalArgumentException("percentiles are numbers from 0 to 100");
-                    }
-                    return new BigDecimal(word).stripTrailingZeros().toPlainString();
-                })
-                .collect(Collectors.joining(" ")));
+        return new SettingType(words.placeholder(), text -> text.isBlank()
+                ? ""
+                : Stream.of(words.canonical(text).split(" ", -1))
+                        .map(SettingType::percentile)
+                        .collect(Collectors.joining(" ")));
+    }
+
+    private static String percentile(String word) {
+        if (!word.matches("[0-9]{1,3}(\\.[0-9]{1,9})?") || Double.parseDouble(word) > 100) {
+            throw new IllegalArgumentException("percentiles are numbers from 0 to 100");
+        }
+        return new BigDecimal(word).stripTrailingZeros().toPlainString();
     }
 
     /** A value the server has and nobody can change; asked for by clients of Redis. */
