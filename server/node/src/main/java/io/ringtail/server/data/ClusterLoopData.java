@@ -7,15 +7,7 @@ import io.ringtail.server.peer.LoopLinks;
 import org.jspecify.annotations.Nullable;
 
 /** One event loop's part of the cluster, and the links it is reached by. Confined to the loop. */
-final class ClusterLoopData implements LoopData {
-    private final DataLoop data;
-    private final LoopLinks links;
-
-    ClusterLoopData(DataLoop data, LoopLinks links) {
-        this.data = data;
-        this.links = links;
-    }
-
+record ClusterLoopData(DataLoop data, LoopLinks peers) implements LoopData {
     @Override
     public Execution execution() {
         return data.execution();
@@ -33,19 +25,19 @@ final class ClusterLoopData implements LoopData {
 
     @Override
     public void flush(boolean isBrief) {
-        links.endTurn(isBrief);
+        peers.endTurn(isBrief);
     }
 
     @Override
     public void durable(long position) {
         data.durable(position);
-        links.flush();
+        peers.flush();
     }
 
     @Override
     public void durableNoMore(String failure) {
         data.durableNoMore(failure);
-        links.flush();
+        peers.flush();
     }
 
     @Override

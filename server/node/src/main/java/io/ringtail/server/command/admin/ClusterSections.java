@@ -24,13 +24,7 @@ import java.util.function.ToLongFunction;
 /**
  * The sections of {@code INFO} about other nodes, followers and feeds. Safe for concurrent use.
  */
-final class ClusterSections {
-    private final Services services;
-
-    ClusterSections(Services services) {
-        this.services = services;
-    }
-
+record ClusterSections(Services services) {
     void cluster(InfoLines lines, Call call) {
         lines.add("cluster_enabled", services.maps().knowsClusters(call.job().session()) ? 1 : 0);
         ClusterView view = services.data().cluster();

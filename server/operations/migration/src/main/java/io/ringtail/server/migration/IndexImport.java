@@ -20,20 +20,12 @@ import java.util.stream.Stream;
  * them. The server is asked later than its snapshot was made, so a logged change may be there already, and then counts
  * as done. Confined to one thread.
  */
-final class IndexImport {
+record IndexImport(Destination destination, Progress progress) {
     /** Redis logs these commands under internal names too, such as {@code FT._CREATEIFNX}. */
     private static final Pattern CHANGE =
             Pattern.compile("_?FT\\._?(CREATE|ALTER|DROP|DROPINDEX|ALIASADD|ALIASUPDATE|ALIASDEL)(IFN?X)?");
 
     private static final Pattern DONE_ALREADY = Pattern.compile("Duplicate field.*|Alias does not exist");
-
-    private final Destination destination;
-    private final Progress progress;
-
-    IndexImport(Destination destination, Progress progress) {
-        this.destination = destination;
-        this.progress = progress;
-    }
 
     /** The indexes of the selected database. A server without search has none. */
     static List<byte[]> names(RemoteServer server, Progress progress) throws IOException {

@@ -18,9 +18,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Reads the keys of one database, and puts their values into the form that a target reads. Confined to one thread. */
-public final class KeyExport {
-
+/**
+ * Reads the keys of one database, and puts their values into the form that a target reads. Confined to one thread.
+ *
+ * @param directory for temporary files
+ */
+public record KeyExport(Answerer server, ExportTarget target, Path directory, Sink sink, Omissions omissions) {
     /** The bytes of a value in an RDB file, behind its type and its key. */
     public interface Body {
         void writeTo(OutputStream out) throws IOException;
@@ -41,21 +44,6 @@ public final class KeyExport {
 
         /** Whether a value of one of Redis' modules is to be written. */
         boolean takes(byte[] key, ModuleId id);
-    }
-
-    private final Answerer server;
-    private final ExportTarget target;
-    private final Path directory;
-    private final Sink sink;
-    private final Omissions omissions;
-
-    /** @param directory for temporary files */
-    public KeyExport(Answerer server, ExportTarget target, Path directory, Sink sink, Omissions omissions) {
-        this.server = server;
-        this.target = target;
-        this.directory = directory;
-        this.sink = sink;
-        this.omissions = omissions;
     }
 
     /** A key that meets an error is tried again by itself, when the replies for all others have been read. */

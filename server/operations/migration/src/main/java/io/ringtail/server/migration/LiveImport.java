@@ -12,24 +12,13 @@ import java.util.function.BooleanSupplier;
 /**
  * Follows a running Redis as its replica. It works in rounds: it asks Redis for its replication offset, and applies
  * commands up to there. So the time that a round takes is how far the import is behind. Confined to one thread.
+ *
+ * @param isStopped once it is true, the import applies what Redis has taken until then, and ends
  */
-public final class LiveImport {
+public record LiveImport(Endpoint source, Importer importer, BooleanSupplier isStopped) {
     private static final long IDLE_MILLIS = 100;
     private static final long CURRENT_MILLIS = 1_000;
     private static final long ROUND_NANOS_MIN = 2_000_000;
-    
-
-    private final Endpoint source;
-    private final Importer importer;
-    private final BooleanSupplier isStopped;
-    
-
-    /** @param isStopped once it is true, the import applies what Redis has taken until then, and ends */
-    public LiveImport(Endpoint source, Importer importer, BooleanSupplier isStopped) {
-        this.source = source;
-        this.importer = importer;
-        this.isStopped = isStopped;
-    }
 
     /** @param follows whether to go on after the first round */
     public void run(Path spoolDirectory, boolean follows) throws IOException {

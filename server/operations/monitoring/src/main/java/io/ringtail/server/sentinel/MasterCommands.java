@@ -17,25 +17,13 @@ import java.util.function.Supplier;
  * {@code SENTINEL}, {@code ROLE} and {@code INFO}, in the words of Redis' Sentinel. No replicas are listed: every node
  * says that it is a master, and clients check that. Confined to the Sentinel's thread.
  */
-final class MasterCommands {
+record MasterCommands(long selfId, Supplier<Choice> current, LongSupplier switches, Consumer<Instance> failOver) {
     private static final CommandException UNKNOWN_NAME = new CommandException("ERR No such master with that name");
 
     private static final List<String> HELP = List.of(
             "SENTINEL <subcommand> [<name>]. Subcommands are:",
             "GET-MASTER-ADDR-BY-NAME, MASTER, REPLICAS, SENTINELS, CKQUORUM, FAILOVER <name>",
             "MASTERS, MYID, HELP");
-
-    private final long selfId;
-    private final Supplier<Choice> current;
-    private final LongSupplier switches;
-    private final Consumer<Instance> failOver;
-
-    MasterCommands(long selfId, Supplier<Choice> current, LongSupplier switches, Consumer<Instance> failOver) {
-        this.selfId = selfId;
-        this.current = current;
-        this.switches = switches;
-        this.failOver = failOver;
-    }
 
     /** @param words behind {@code SENTINEL}; at least one */
     void sentinel(List<String> words, boolean isEncrypted, ReplyWriter reply) {

@@ -13,14 +13,8 @@ import java.util.stream.Collectors;
  * The subcommands of {@code CLIENT} that concern the other connections of a Sentinel. The caller has checked the user's
  * permission. Confined to the Sentinel's thread.
  */
-final class OtherClients {
+record OtherClients(Collection<SentinelClient> all) {
     static final Set<String> SUBCOMMANDS = Set.of("list", "kill", "pause", "unpause", "unblock");
-
-    private final Collection<SentinelClient> all;
-
-    OtherClients(Collection<SentinelClient> all) {
-        this.all = all;
-    }
 
     /** @param words behind {@code CLIENT}; the first is one of {@link #SUBCOMMANDS} */
     void run(SentinelClient caller, List<String> words, ReplyWriter reply) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * The keys whose values a caller may read. Only their names and prefixes are shown to the caller. The rules of the
  * caller's user decide, as in {@code ACL DRYRUN}: nothing runs, and nothing is logged. Safe for concurrent use.
  */
-public final class ReadableKeys {
+public record ReadableKeys(CommandTable table, Caller caller) {
     /** Commands with the arguments behind the key. {@code TYPE} is none of them: a right to write a key allows it. */
     private static final List<List<String>> READS = List.of(
             List.of("getrange", "0", "0"),
@@ -25,14 +25,6 @@ public final class ReadableKeys {
 
     /** No pattern is likely to match this end of a name, unless the pattern ends with a star. */
     private static final String ANY_END = "\0\377\1\376";
-
-    private final CommandTable table;
-    private final Caller caller;
-
-    public ReadableKeys(CommandTable table, Caller caller) {
-        this.table = table;
-        this.caller = caller;
-    }
 
     public boolean has(int database, byte[] key) {
         return !caller.isRestricted() || READS.stream().anyMatch(read -> allows(database, read, key));

@@ -20,14 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the user of an HTTP request. Every request brings name and password, so a change of users applies at once.
  * Safe for concurrent use.
  */
-final class Access {
+record Access(Services services) {
     private static final String BASIC = "Basic ";
-
-    private final Services services;
-
-    Access(Services services) {
-        this.services = services;
-    }
 
     /** Answers with a refusal, or with what {@code served} does for the request's user. */
     CompletableFuture<Response> asUser(

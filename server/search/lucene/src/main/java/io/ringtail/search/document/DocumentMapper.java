@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Turns the content of a key into the fields of a Lucene document, as {@link DocumentLayout} describes them. It checks
  * all values first, so that Lucene never refuses a document. Immutable.
  */
-public final class DocumentMapper {
+public record DocumentMapper(IndexDefinition definition) {
     /** Of the indexed values of one key. Lucene holds all their terms on the heap at once. */
     static final int VALUE_BYTES_MAX = 8 << 20;
 
@@ -45,12 +45,6 @@ public final class DocumentMapper {
 
     /** The same for a field that does not say SORTABLE, and is rarely sorted by. */
     private static final int UNSORTABLE_BYTES_MAX = 256;
-
-    private final IndexDefinition definition;
-
-    public DocumentMapper(IndexDefinition definition) {
-        this.definition = definition;
-    }
 
     /** Two contents with the same fingerprint have the same document, but for their times. */
     public long fingerprint(Content content) {

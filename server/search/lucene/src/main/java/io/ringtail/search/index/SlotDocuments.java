@@ -114,7 +114,6 @@ final class SlotDocuments {
                             : new BitSetIterator(known.documents(), known.count());
                     return new DefaultScorerSupplier(new ConstantScoreScorer(score(), mode, documents));
                 }
-
             };
         }
     }

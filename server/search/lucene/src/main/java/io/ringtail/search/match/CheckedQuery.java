@@ -48,7 +48,6 @@ final class CheckedQuery extends RequestQuery {
                         ? null
                         : new DefaultScorerSupplier(new CheckedScorer(scorer, checks.apply(segment.reader())));
             }
-
         };
     }
 

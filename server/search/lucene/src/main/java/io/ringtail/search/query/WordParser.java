@@ -12,18 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Parses what a query asks of text fields: words, phrases, affixes, wildcards and fuzzy words. Confined to the thread
  * that parses.
  */
-final class WordParser {
+record WordParser(QueryText text, QueryOptions options) {
     private static final int FUZZY_DISTANCE_MAX = 3;
     private static final int FUZZY_BYTES_MAX = 256;
     private static final int PHRASE_WORDS_MAX = 4096;
-
-    private final QueryText text;
-    private final QueryOptions options;
-
-    WordParser(QueryText text, QueryOptions options) {
-        this.text = text;
-        this.options = options;
-    }
 
     /** Whether a word comes next that has no wildcard and no quotes. */
     boolean isAtPlainWord() {

@@ -53,7 +53,6 @@ final class VectorRangeQuery extends RequestQuery {
             public @Nullable ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
                 return matchesIn(segment.reader(), scoreMode);
             }
-
         };
     }
 

@@ -16,8 +16,10 @@ import java.util.function.BinaryOperator;
  *   <li>Of different parameters the greatest stay. The filter is <i>mixed</i> then: it has layers that do not follow
  *       from its parameters, and lookups find those among the keys.
  * </ul>
+ *
+ * @param union of two versions of a block; commutative, associative and idempotent
  */
-public final class FilterRule implements MergeRule {
+public record FilterRule(BinaryOperator<byte[]> union) implements MergeRule {
     // The parameters come first.
     static final int CAPACITY = 0;
     static final int DETAIL = 1;
@@ -36,13 +38,6 @@ public final class FilterRule implements MergeRule {
     static final int SHARES = -1;
 
     static final int SHARE_SIZE = 2 * Long.BYTES;
-
-    private final BinaryOperator<byte[]> union;
-
-    /** @param union of two versions of a block; commutative, associative and idempotent */
-    public FilterRule(BinaryOperator<byte[]> union) {
-        this.union = union;
-    }
 
     @Override
     public int summarySize() {

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the values of a document, whether they are packed or spread. Made for one command; confined to its thread. */
-final class Document {
+record Document(JsonEntries entries, Budget budget) {
     /** What sorting the members of a spread object takes for each. */
     private static final int ORDERED_MEMBER_BYTES = 20;
 
@@ -17,14 +17,6 @@ final class Document {
         /** 1 equals 1.0. */
         BY_VALUE,
         BY_TEXT
-    }
-
-    private final JsonEntries entries;
-    private final Budget budget;
-
-    Document(JsonEntries entries, Budget budget) {
-        this.entries = entries;
-        this.budget = budget;
     }
 
     JsonValue root() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Made for one command; confined to its thread.
  */
-final class Editor {
+record Editor(JsonEntries entries, Document document, Budget budget) {
     /**
      * Inner values come before those around them, and within a part later values before earlier ones. So no change
      * moves or removes a value that is still to be changed.
@@ -26,16 +26,6 @@ final class Editor {
             .thenComparingInt(each -> -each.start);
 
     private static final byte[] NOTHING = {};
-
-    private final JsonEntries entries;
-    private final Document document;
-    private final Budget budget;
-
-    Editor(JsonEntries entries, Document document, Budget budget) {
-        this.entries = entries;
-        this.document = document;
-        this.budget = budget;
-    }
 
     /** Has each match changed by the methods below, and writes the changes. Returns the results in matches' order. */
     <R extends @Nullable Object> List<R> change(List<JsonValue> matches, Function<JsonValue, R> change) {

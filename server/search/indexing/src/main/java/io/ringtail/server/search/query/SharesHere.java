@@ -25,29 +25,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers shares from this node's index: catches up with other replicas, waits for the indexer, and searches. Confined
  * to the loop of {@link FollowedLists} until a query thread takes over.
+ *
+ * @param indexer null if this node lacks Lucene
  */
-public final class SharesHere {
+public record SharesHere(
+        ClusterNode node, FollowedLists followed, @Nullable Indexer indexer, KeyReaders readers, QueryThreads threads) {
     static final String CHANGING = "the topology is changing";
-
-    private final ClusterNode node;
-    private final FollowedLists followed;
-    private final @Nullable Indexer indexer;
-    private final KeyReaders readers;
-    private final QueryThreads threads;
-
-    /** @param indexer null if this node lacks Lucene */
-    public SharesHere(
-            ClusterNode node,
-            FollowedLists followed,
-            @Nullable Indexer indexer,
-            KeyReaders readers,
-            QueryThreads threads) {
-        this.node = node;
-        this.followed = followed;
-        this.indexer = indexer;
-        this.readers = readers;
-        this.threads = threads;
-    }
 
     /** One share on its way. */
     private record Work(

@@ -19,19 +19,9 @@ import java.util.function.Consumer;
  * Runs the repairs that prove partitions of a {@link FollowedList}, and forgets what a new ring or catalog has
  * disproved. Confined to the loop of {@link FollowedLists}.
  */
-final class PartitionProofs {
+record PartitionProofs(ClusterNode node, Indexes indexes, Placements placements) {
     /** A failed repair loses the proof of no more partitions. */
     private static final int PARTITIONS_AT_ONCE = 256;
-
-    private final ClusterNode node;
-    private final Indexes indexes;
-    private final Placements placements;
-
-    PartitionProofs(ClusterNode node, Indexes indexes, Placements placements) {
-        this.node = node;
-        this.indexes = indexes;
-        this.placements = placements;
-    }
 
     /** Keeps only the indexes that are in force, and the partitions of which this node is a replica. */
     void retain(Ring ring, Collection<FollowedList> lists) {
