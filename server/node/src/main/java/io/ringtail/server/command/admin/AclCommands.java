@@ -37,19 +37,11 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** {@code ACL}. Safe for concurrent use. */
-final class AclCommands {
+record AclCommands(CommandTable table, Security security) {
     private static final int PASSWORD_BITS_MAX = 4096;
 
     private interface Change {
         void make(Users users) throws IOException;
-    }
-
-    private final CommandTable table;
-    private final Security security;
-
-    private AclCommands(CommandTable table, Security security) {
-        this.table = table;
-        this.security = security;
     }
 
     static void register(CommandTable table, Security security) {

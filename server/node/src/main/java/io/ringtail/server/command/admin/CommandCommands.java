@@ -23,14 +23,8 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /** {@code COMMAND}: the command table, as clients want to see it. Safe for concurrent use. */
-final class CommandCommands {
+record CommandCommands(CommandTable table) {
     private static final String GROUP = "server";
-
-    private final CommandTable table;
-
-    private CommandCommands(CommandTable table) {
-        this.table = table;
-    }
 
     static void register(CommandTable table) {
         CommandCommands commands = new CommandCommands(table);

@@ -25,19 +25,13 @@ import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Topic;
 
 /** The commands about the connection itself: who is there, which database, which protocol. Safe for concurrent use. */
-final class ConnectionCommands {
+record ConnectionCommands(Services services) {
     private static final String GROUP = "connection";
     private static final String HELLO_NEEDS_LOGIN = "NOAUTH HELLO must be called with the client already authenticated,"
             + " otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select"
             + " the RESP protocol version at the same time";
     private static final CommandException WRONG_PASSWORD =
             new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
-
-    private final Services services;
-
-    private ConnectionCommands(Services services) {
-        this.services = services;
-    }
 
     static void register(CommandTable table, Services services) {
         ConnectionCommands commands = new ConnectionCommands(services);

@@ -31,15 +31,9 @@ import java.util.Map;
  * {@code LATENCY MONITOR} and all of {@code MEMORY} but {@code USAGE}: what an operator looks at. Safe for
  * concurrent use.
  */
-final class DiagnosticCommands {
+record DiagnosticCommands(Services services) {
     private static final String GROUP = "server";
     private static final int BAR_COLUMNS = 50;
-
-    private final Services services;
-
-    private DiagnosticCommands(Services services) {
-        this.services = services;
-    }
 
     static void register(CommandTable table, Services services) {
         DiagnosticCommands commands = new DiagnosticCommands(services);

@@ -23,14 +23,8 @@ import org.slf4j.LoggerFactory;
  * leave late, for trying what a cluster does then. A cut is this node's alone: it ends with the process. Safe for
  * concurrent use.
  */
-final class PeerFaultCommands {
+record PeerFaultCommands(Services services) {
     private static final Logger LOG = LoggerFactory.getLogger(PeerFaultCommands.class);
-
-    private final Services services;
-
-    private PeerFaultCommands(Services services) {
-        this.services = services;
-    }
 
     static void addTo(Subcommands debug, Services services) {
         debug.each("O(N), N members", ADMIN, NOSCRIPT, LOADING, STALE)

@@ -25,19 +25,13 @@ import io.ringtail.server.script.ScriptThreads;
 import io.ringtail.server.script.Scripts;
 
 /** {@code SCRIPT}, and the entries of the commands that run scripts. Safe for concurrent use. */
-final class ScriptCommands {
+record ScriptCommands(Scripts scripts) {
     private static final String GROUP = "scripting";
 
     /** Longer scripts are compiled by a worker; in a transaction, which cannot go to one, up to the second size. */
     private static final int ON_LOOP_BYTES = 4 << 10;
 
     private static final int IN_TRANSACTION_BYTES = 256 << 10;
-
-    private final Scripts scripts;
-
-    private ScriptCommands(Scripts scripts) {
-        this.scripts = scripts;
-    }
 
     static void register(CommandTable table, Scripts scripts) {
         addRunning(table, "eval", "2.6.0", "a Lua script", "script");

@@ -22,10 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The subcommands of {@code CLIENT} for client-side caching. Safe for concurrent use. */
-final class TrackingCommands {
+record TrackingCommands(Services services) {
     private static final int PREFIXES_MAX = 1024;
-
-    private final Services services;
 
     /** What follows {@code CLIENT TRACKING ON}. */
     private static final class Options {
@@ -33,10 +31,6 @@ final class TrackingCommands {
         final List<Topic> prefixes = new ArrayList<>();
         long redirect;
         boolean noLoop;
-    }
-
-    private TrackingCommands(Services services) {
-        this.services = services;
     }
 
     static void addTo(Subcommands client, Services services) {

@@ -33,19 +33,11 @@ import java.util.List;
  * {@code RT.BACKUP}: a node's side of {@code ringtail backup}. A client names files by their numbers only, and the node
  * writes nowhere but in its data directory. Safe for concurrent use.
  */
-public final class BackupCommands {
+public record BackupCommands(Services services, Subcommands backup) {
     public static final int CHUNK_BYTES = 1 << 20;
 
     private interface Step {
         void run(Call call, Store store) throws IOException;
-    }
-
-    private final Services services;
-    private final Subcommands backup;
-
-    private BackupCommands(Services services, Subcommands backup) {
-        this.services = services;
-        this.backup = backup;
     }
 
     public static void register(CommandTable table, Services services) {

@@ -45,16 +45,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for concurrent use.
  */
-public final class ClusterCommands {
-
+public record ClusterCommands(Services services) {
     /** An empty array. */
     private static final byte[] NOTHING = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
-
-    private final Services services;
-
-    private ClusterCommands(Services services) {
-        this.services = services;
-    }
 
     public static void register(CommandTable table, Services services) {
         ClusterCommands commands = new ClusterCommands(services);

@@ -33,15 +33,9 @@ import java.util.function.UnaryOperator;
  * {@code RT.REPLACE}, {@code RT.WEIGHT} and {@code RT.TRANSFERS}. Each sets a goal for the topology and returns; the
  * cluster moves towards it in the background. {@code docs/commands-rt.md} has examples. Safe for concurrent use.
  */
-public final class MemberCommands {
+public record MemberCommands(Services services) {
     private static final String GROUP = "ringtail";
     private static final String SINCE = "0.1.0";
-
-    private final Services services;
-
-    private MemberCommands(Services services) {
-        this.services = services;
-    }
 
     public static void register(CommandTable table, Services services) {
         MemberCommands commands = new MemberCommands(services);

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * what differs or only to tell. Described with examples in {@code docs/commands-rt.md}. Run by workers, which wait.
  * Safe for concurrent use.
  */
-public final class RepairCommands {
+public record RepairCommands(Services services) {
     private static final String GROUP = "ringtail";
     private static final String SINCE = "0.1.0";
     private static final int ALL = -1;
@@ -35,12 +35,6 @@ public final class RepairCommands {
     private static final int REPAIR_MINUTES_MAX = 60;
 
     private static final int COMPARE_MINUTES_MAX = 2;
-
-    private final Services services;
-
-    private RepairCommands(Services services) {
-        this.services = services;
-    }
 
     public static void register(CommandTable table, Services services) {
         RepairCommands commands = new RepairCommands(services);

@@ -54,15 +54,9 @@ import org.jspecify.annotations.Nullable;
  * {@code RT.…}: what this store has that Redis has no words for. Consistency for a connection, who has a key, the ring,
  * the nodes, hints, keyspaces. Described with examples in {@code docs/commands-rt.md}. Safe for concurrent use.
  */
-public final class RingCommands {
+public record RingCommands(Services services) {
     private static final String GROUP = "ringtail";
     private static final String SINCE = "0.1.0";
-
-    private final Services services;
-
-    private RingCommands(Services services) {
-        this.services = services;
-    }
 
     public static void register(CommandTable table, Services services) {
         RingCommands commands = new RingCommands(services);

@@ -32,16 +32,10 @@ import org.jspecify.annotations.Nullable;
  * those that were seen, {@code RT.SIBLINGS} and {@code RT.CLOCK} to look. Stateless but for the services; each handler
  * is confined to the thread that runs its call.
  */
-public final class SiblingCommands {
+public record SiblingCommands(Services services) {
     private static final String GROUP = "ringtail";
     private static final String SINCE = "0.1.0";
     private static final int NODE_SHIFT = 16;
-
-    private final Services services;
-
-    private SiblingCommands(Services services) {
-        this.services = services;
-    }
 
     public static void register(CommandTable table, Services services) {
         SiblingCommands commands = new SiblingCommands(services);

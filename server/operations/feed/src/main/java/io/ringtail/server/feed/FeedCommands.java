@@ -35,8 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code RT.FEED}, and the commands that feeds and followers give themselves. Safe for concurrent use. */
-public final class FeedCommands {
-
+public record FeedCommands(CommandTable table, Supplier<Feeds> feeds) {
     private static final byte[] OK = IndexEntry.bytes("+OK\r\n");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:-]{1,128}");
     private static final String NO_PERMISSION = "NOPERM a feed needs the rights to read all keys of its prefix, and to"
@@ -45,14 +44,6 @@ public final class FeedCommands {
     private static final long LENGTH_MAX_DEFAULT = 1_000_000;
     private static final int BEGIN_PATIENCE_MILLIS = 10_000;
     private static final int LOOK_MILLIS = 10;
-
-    private final CommandTable table;
-    private final Supplier<Feeds> feeds;
-
-    private FeedCommands(CommandTable table, Supplier<Feeds> feeds) {
-        this.table = table;
-        this.feeds = feeds;
-    }
 
     /** @param feeds is asked for when a command runs */
     public static void register(CommandTable table, Supplier<Feeds> feeds) {
