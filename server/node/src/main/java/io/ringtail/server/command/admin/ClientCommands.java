@@ -25,17 +25,9 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /** {@code CLIENT}: who is connected, and what to do about it. Safe for concurrent use. */
-final class ClientCommands {
-    private final Services services;
-    private final Sessions sessions;
-
-    private ClientCommands(Services services) {
-        this.services = services;
-        this.sessions = services.sessions();
-    }
-
+record ClientCommands(Services services, Sessions sessions) {
     static void register(CommandTable table, Services services) {
-        ClientCommands commands = new ClientCommands(services);
+        ClientCommands commands = new ClientCommands(services, services.sessions());
         Subcommands client = Subcommands.of(table, "client", "connection", "2.4.0", "About clients.")
                 .each("O(1)", NOSCRIPT, LOADING, STALE, CONNECTION);
         client.add("capa", -3, ClientCommands::capa, "8.0.0", "Tells what the client can do.",

@@ -41,23 +41,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** {@code FUNCTION}. Safe for concurrent use. */
-final class FunctionCommands {
+record FunctionCommands(Scripts scripts, Libraries libraries) {
     private static final int LIBRARY_BYTES_MIN = 64;
 
     private interface Change {
         void make() throws IOException;
     }
 
-    private final Scripts scripts;
-    private final Libraries libraries;
-
-    private FunctionCommands(Scripts scripts) {
-        this.scripts = scripts;
-        this.libraries = scripts.libraries();
-    }
-
     static void register(CommandTable table, Scripts scripts) {
-        FunctionCommands commands = new FunctionCommands(scripts);
+        FunctionCommands commands = new FunctionCommands(scripts, scripts.libraries());
         Subcommands function = ScriptCommands.container(table, "function", "7.0.0", "About function libraries.");
         Concern.Finder changes = Concern.always(Concern.Subject.FUNCTIONS);
         Concern.Finder lists = Concern.always(Concern.Subject.LISTING);

@@ -26,21 +26,13 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code HOTKEYS}: which keys take the time and the bytes of this node. Safe for concurrent use. */
-final class HotKeysCommands {
+record HotKeysCommands(Services services, Traffic traffic) {
     private static final int USUAL_COUNT = 10;
     private static final int COUNT_MAX = 64;
     private static final int DURATION_SECONDS_MAX = 1_000_000;
 
-    private final Services services;
-    private final Traffic traffic;
-
-    private HotKeysCommands(Services services) {
-        this.services = services;
-        traffic = services.metrics().traffic;
-    }
-
     static void register(CommandTable table, Services services) {
-        HotKeysCommands commands = new HotKeysCommands(services);
+        HotKeysCommands commands = new HotKeysCommands(services, services.metrics().traffic);
         Subcommands hotkeys = Subcommands.of(table, "hotkeys", "server", "8.6.0", "About the keys that cost most.")
                 .each("O(1)", ADMIN, NOSCRIPT);
         hotkeys.add("get", 2, commands::get, "Answers what the tracking has found.", "");

@@ -30,22 +30,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Subscribing and publishing. Safe for concurrent use. */
-final class PubSubCommands {
+record PubSubCommands(Services services, Messaging messaging) {
     private static final String GROUP = "pubsub";
 
     /** Matching may take the product of the sizes of pattern and channel, on an event loop. */
     private static final int PATTERN_BYTES_MAX = 1024;
 
-    private final Services services;
-    private final Messaging messaging;
-
-    private PubSubCommands(Services services) {
-        this.services = services;
-        this.messaging = services.messaging();
-    }
-
     static void register(CommandTable table, Services services) {
-        PubSubCommands commands = new PubSubCommands(services);
+        PubSubCommands commands = new PubSubCommands(services, services.messaging());
         commands.addSubscribing(table, "", Topic.Kind.CHANNEL, "2.0.0", "channel");
         commands.addSubscribing(table, "p", Topic.Kind.PATTERN, "2.0.0", "pattern");
         commands.addSubscribing(table, "s", Topic.Kind.SHARD_CHANNEL, "7.0.0", "shardchannel");
