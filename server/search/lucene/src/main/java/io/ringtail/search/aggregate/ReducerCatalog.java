@@ -10,22 +10,12 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 
 /** Finds a reducer by its name, and checks its arguments. Confined to the thread that plans. */
-final class ReducerCatalog {
+record ReducerCatalog(String function, List<String> arguments, ToIntFunction<String> columns) {
     static final int SAMPLE_SIZE_MAX = 1000;
-
-    private final String function;
-    private final List<String> arguments;
-    private final ToIntFunction<String> columns;
-
-    private ReducerCatalog(AggregateClause.Reduce clause, ToIntFunction<String> columns) {
-        this.function = clause.function();
-        this.arguments = clause.arguments();
-        this.columns = columns;
-    }
 
     /** @param columns gives the column of a property, or throws a SearchException */
     static Reducer resolve(AggregateClause.Reduce clause, ToIntFunction<String> columns) {
-        return new ReducerCatalog(clause, columns).reducer();
+        return new ReducerCatalog(clause.function(), clause.arguments(), columns).reducer();
     }
 
     private Reducer reducer() {
