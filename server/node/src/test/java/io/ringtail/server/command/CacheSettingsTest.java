@@ -113,7 +113,7 @@ final class CacheSettingsTest {
     void aRewrittenFileHasTheLimitInForceAndTheSameMemoryLimit() throws IOException {
         Path file = Files.writeString(directory.resolve("redis.conf"), "maxmemory 64mb\n");
         try (LocalCluster alone = LocalCluster.start(directory, 1)) {
-            alone.server(0).services().configuration().file(new ConfigurationFile(file));
+            alone.server(0).services().configuration().file(new ConfigurationFile(file, List.of()));
             RespSocket client = clients.open(alone.port(0));
             assertThat(client.askAll(List.of(
                             List.of("RT.KEYSPACE", "SET", "", "maxmemory", "50gb", "maxmemory-policy", "volatile-lru"),

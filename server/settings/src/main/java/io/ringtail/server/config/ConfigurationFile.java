@@ -36,10 +36,6 @@ public final class ConfigurationFile {
     private final Path path;
     private final List<Path> earlier;
 
-    public ConfigurationFile(Path path) {
-        this(path, List.of());
-    }
-
     /** @param earlier the files that a start reads before this one. They count as if this one included them */
     public ConfigurationFile(Path path, List<Path> earlier) {
         this.path = path.toAbsolutePath();

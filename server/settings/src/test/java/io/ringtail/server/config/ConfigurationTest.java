@@ -30,7 +30,7 @@ class ConfigurationTest {
         if (!reader.problems().isEmpty()) {
             throw new ConfigurationException(String.join("\n", reader.problems()));
         }
-        configuration.file(new ConfigurationFile(path));
+        configuration.file(new ConfigurationFile(path, List.of()));
         return configuration;
     }
 
@@ -149,7 +149,7 @@ class ConfigurationTest {
         reader.file(path);
         reader.finish();
         configuration.change(Map.of("timeout", "30", "maxclients", "5"));
-        new ConfigurationFile(path).rewrite(configuration);
+        new ConfigurationFile(path, List.of()).rewrite(configuration);
         String expected = new String(text, StandardCharsets.ISO_8859_1).replace("timeout 1", "timeout 30") + "maxclients 5\r\n";
         assertThat(Files.readString(path, StandardCharsets.ISO_8859_1)).isEqualTo(expected);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path))).isEqualTo("rw-r-----");

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,7 +86,7 @@ class RelativePathsTest {
         Path file = Files.writeString(dir.resolve("main.conf"), "requirepass first\ninclude " + included + "\n");
         reader.file(file);
         configuration.change(Map.of("requirepass", "third"));
-        new ConfigurationFile(file).rewrite(configuration);
+        new ConfigurationFile(file, List.of()).rewrite(configuration);
         Configuration restarted = new Configuration();
         new SettingsReader(restarted).file(file);
         assertThat(restarted.text(Settings.REQUIREPASS)).isEqualTo("third");

@@ -28,7 +28,7 @@ class SecretBytesTest {
 
             configuration.start("maxclients", "77");
             configuration.start("requirepass", configuration.text(Settings.REQUIREPASS) + " 2");
-            new ConfigurationFile(path).rewrite(configuration);
+            new ConfigurationFile(path, List.of()).rewrite(configuration);
             Configuration again = read(path);
 
             assertThat(ByteText.bytes(again.text(Settings.REQUIREPASS))).isEqualTo("pässwörd 2".getBytes(charset));

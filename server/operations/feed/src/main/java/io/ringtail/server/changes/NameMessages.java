@@ -141,7 +141,7 @@ public final class NameMessages {
         byKey.merge(idOf(name.key()), name, (one, other) -> other.expiredMillis() > one.expiredMillis() ? other : one);
     }
 
-    static ByteBuffer idOf(Key key) {
+    public static ByteBuffer idOf(Key key) {
         return ByteBuffer.wrap(key.bytes(), 0, key.size());
     }
 }

@@ -1,6 +1,7 @@
 package io.ringtail.server.psync;
 
 import io.ringtail.server.changes.KeyState;
+import io.ringtail.server.changes.NameMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,19 +32,15 @@ final class RestingKeys {
 
     private final Map<ByteBuffer, Rest> byKey = new HashMap<>();
 
-    private static ByteBuffer idOf(KeyState state) {
-        return ByteBuffer.wrap(state.key().bytes(), 0, state.key().size());
-    }
-
     void sent(KeyState state, long startNanos, long endNanos) {
         Rest rest = new Rest();
         rest.untilNanos = endNanos + REST_FACTOR * (endNanos - startNanos);
-        byKey.put(idOf(state), rest);
+        byKey.put(NameMessages.idOf(state.key()), rest);
     }
 
     /** Keeps the change of a key that rests, and returns whether it has. */
     boolean defers(KeyState state, long coveredNanos) {
-        Rest rest = byKey.get(idOf(state));
+        Rest rest = byKey.get(NameMessages.idOf(state.key()));
         if (rest != null && rest.changed == null) {
             rest.changed = state;
             rest.coveredNanos = coveredNanos;
@@ -54,7 +51,7 @@ final class RestingKeys {
     /** The key has become small, or is gone. */
     void forget(KeyState state) {
         if (!byKey.isEmpty()) {
-            byKey.remove(idOf(state));
+            byKey.remove(NameMessages.idOf(state.key()));
         }
     }
 
