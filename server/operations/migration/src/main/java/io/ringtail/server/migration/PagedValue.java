@@ -34,7 +34,7 @@ final class PagedValue implements Closeable {
     PagedValue(Answerer server, byte[] key, Path directory) throws IOException {
         this.server = server;
         this.key = key;
-        this.elements = RdbOutput.temporaryFile(directory);
+        this.elements = Spool.temporaryFile(directory);
     }
 
     /**

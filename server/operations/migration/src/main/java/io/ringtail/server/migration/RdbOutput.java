@@ -1,9 +1,5 @@
 package io.ringtail.server.migration;
 
-import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import io.ringtail.server.command.dump.Crc64;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.OlderPayloads;
@@ -17,8 +13,6 @@ import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Writes an RDB file of the oldest version that can hold its values. Confined to one thread. */
@@ -46,11 +40,6 @@ public final class RdbOutput implements KeyExport.Sink {
         out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
         out.write(magic.getBytes(StandardCharsets.US_ASCII));
         out.write(libraries, 0, libraries.length - DumpPayload.FOOTER_SIZE);
-    }
-
-    /** Only its owner can read it, and it goes when it is closed, or with the process. */
-    public static FileChannel temporaryFile(Path directory) throws IOException {
-        return FileChannel.open(Files.createTempFile(directory, "ringtail-", ".tmp"), READ, WRITE, DELETE_ON_CLOSE);
     }
 
     /** For the values that follow. */

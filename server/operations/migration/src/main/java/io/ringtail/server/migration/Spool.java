@@ -1,11 +1,16 @@
 package io.ringtail.server.migration;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.ringtail.server.config.FileFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A queue of bytes in temporary files, between one writer and one reader. Redis drops a replica that reads too slowly,
  * so what it sends waits here. Bounded by the disk; a file goes when it has been read. Guarded by its monitor.
  */
-final class Spool extends InputStream {
+public final class Spool extends InputStream {
     private static final long FILE_BYTES = 64 << 20;
 
     private final Path directory;
@@ -26,13 +31,18 @@ final class Spool extends InputStream {
 
     Spool(Path directory) throws IOException {
         this.directory = directory;
-        files.add(RdbOutput.temporaryFile(directory));
+        files.add(temporaryFile(directory));
+    }
+
+    /** Only its owner can read it, and it goes when it is closed, or with the process. */
+    public static FileChannel temporaryFile(Path directory) throws IOException {
+        return FileChannel.open(Files.createTempFile(directory, "ringtail-", ".tmp"), READ, WRITE, DELETE_ON_CLOSE);
     }
 
     synchronized void write(byte[] bytes, int count) throws IOException {
         try {
             if (files.getLast().position() >= FILE_BYTES) {
-                files.add(RdbOutput.temporaryFile(directory));
+                files.add(temporaryFile(directory));
             }
             Channels.newOutputStream(files.getLast()).write(bytes, 0, count);
         } catch (IOException e) {

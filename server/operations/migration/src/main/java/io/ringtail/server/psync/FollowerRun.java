@@ -16,7 +16,7 @@ import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.NodeThreads;
 import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.migration.KeyExport;
-import io.ringtail.server.migration.RdbOutput;
+import io.ringtail.server.migration.Spool;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
@@ -211,7 +211,7 @@ final class FollowerRun {
         List<Library> libraries = libraries();
         first.beginLineFeeds();
         long watchVersion;
-        try (FileChannel file = RdbOutput.temporaryFile(parts.directory)) {
+        try (FileChannel file = Spool.temporaryFile(parts.directory)) {
             while (!copying.tryAcquire()) {
                 pause();
             }

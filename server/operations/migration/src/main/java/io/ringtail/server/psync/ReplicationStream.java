@@ -1,6 +1,6 @@
 package io.ringtail.server.psync;
 
-import io.ringtail.server.migration.RdbOutput;
+import io.ringtail.server.migration.Spool;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -48,7 +48,7 @@ final class ReplicationStream extends OutputStream {
      */
     ReplicationStream(Path directory, FollowerLink first, long patienceNanos, BooleanSupplier isEnded)
             throws IOException {
-        backlog = RdbOutput.temporaryFile(directory);
+        backlog = Spool.temporaryFile(directory);
         link = first;
         this.patienceNanos = patienceNanos;
         this.isEnded = isEnded;
