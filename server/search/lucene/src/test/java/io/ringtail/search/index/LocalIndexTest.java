@@ -118,7 +118,7 @@ class LocalIndexTest {
             Files.write(dataFile(), damaged, StandardOpenOption.WRITE);
             assertThatThrownBy(() -> index.read(confused))
                     .isInstanceOf(IOException.class)
-                    .matches(LocalIndex::isDamage);
+                    .matches(IndexDamage::isDamage);
         }
         try (LocalIndex index = home.open("a", DEFINITION)) {
             assertThat(index.discarded()).isNotNull();
@@ -150,7 +150,7 @@ class LocalIndexTest {
 
             merges.remove().run();
 
-            assertThatThrownBy(index::refresh).isInstanceOf(IOException.class).matches(LocalIndex::isDamage);
+            assertThatThrownBy(index::refresh).isInstanceOf(IOException.class).matches(IndexDamage::isDamage);
         }
     }
 
