@@ -14,39 +14,31 @@ import java.util.concurrent.locks.LockSupport;
  * are those of all its processes.
  *
  * <p>Started by a comparison, which closes it; {@link #close} closes all servers. Confined to one thread.
+ *
+ * @param isSpread whether clients connect to all servers, or all to the first
+ * @param replicasAwaited that its clients wait for by a command of their own, for a write to be as safe as elsewhere
+ * @param readiness whether a server sees all the others that it needs
  */
-public final class SystemUnderTest implements Closeable {
+public record SystemUnderTest(
+        String name, List<ServerUnderTest> servers, boolean isSpread, int replicasAwaited, Question<Boolean> readiness)
+        implements Closeable {
     private static final long READY_LIMIT_NANOS = 30_000_000_000L;
     private static final long READY_CHECK_NANOS = 20_000_000;
-
-    /** Whether a server sees all the others that it needs. */
-    private interface Readiness {
-        boolean isReady(ServerUnderTest server) throws IOException;
-    }
 
     /** Starts a node with some options beside its own. */
     public interface Starter {
         ServerUnderTest start(List<String> options) throws IOException;
     }
 
-    private final String name;
-    private final List<ServerUnderTest> servers;
-    private final int[] ports;
-    private final int replicasAwaited;
-    private final Readiness readiness;
-
-    private SystemUnderTest(
-            String name, List<ServerUnderTest> servers, boolean isSpread, int replicasAwaited, Readiness readiness) {
-        this.name = name;
-        this.servers = List.copyOf(servers);
-        this.ports = servers.stream().limit(isSpread ? servers.size() : 1).mapToInt(ServerUnderTest::port).toArray();
-        this.replicasAwaited = replicasAwaited;
-        this.readiness = readiness;
-    }
-
     /** One server on its own, which it owns from now on. */
     public static SystemUnderTest of(String name, ServerUnderTest server) {
         return new SystemUnderTest(name, List.of(server), false, 0, ready -> true);
+    }
+
+    /** One node of Ringtail on its own, or a {@link #ringtailCluster} of more. */
+    public static SystemUnderTest ringtail(String name, int nodes, boolean isSpread, Starter starter)
+            throws IOException {
+        return nodes == 1 ? of(name, starter.start(List.of())) : ringtailCluster(name, nodes, isSpread, starter);
     }
 
     /**
@@ -134,7 +126,7 @@ public final class SystemUnderTest implements Closeable {
     private void awaitReady() throws IOException {
         long startNanos = System.nanoTime();
         for (ServerUnderTest server : servers) {
-            while (!readiness.isReady(server)) {
+            while (!readiness.ask(server)) {
                 if (System.nanoTime() - startNanos > READY_LIMIT_NANOS) {
                     throw new IOException("the servers of " + name + " do not find each other: " + server.lastOutput());
                 }
@@ -143,22 +135,9 @@ public final class SystemUnderTest implements Closeable {
         }
     }
 
-    public String name() {
-        return name;
-    }
-
-    public List<ServerUnderTest> servers() {
-        return servers;
-    }
-
     /** Where clients connect, in turns. */
     public int[] ports() {
-        return ports;
-    }
-
-    /** Replicas that its clients have to wait for by a command of their own, for a write to be as safe as elsewhere. */
-    public int replicasAwaited() {
-        return replicasAwaited;
+        return servers.stream().limit(isSpread ? servers.size() : 1).mapToInt(ServerUnderTest::port).toArray();
     }
 
     /** Asks one server something. */

@@ -24,7 +24,6 @@ import picocli.CommandLine.Option;
         name = "follow",
         description = "Measures how far a Redis that follows, or a feed, is behind; compares all keys.")
 public final class FollowCommand extends Subcommand {
-
     private static final int MEMORY_MEGABYTES = 1024;
     private static final int WARM_UP_STEP_SECONDS = 5;
 
@@ -98,9 +97,7 @@ public final class FollowCommand extends Subcommand {
 
     private void measure(TextTable table, int nodes) throws IOException {
         SystemUnderTest.Starter node = options -> ServerUnderTest.ringtail(serverCore, MEMORY_MEGABYTES, options);
-        try (SystemUnderTest source = nodes == 1
-                ? SystemUnderTest.of("Ringtail", node.start(List.of()))
-                : SystemUnderTest.ringtailCluster("Ringtail", nodes, true, node)) {
+        try (SystemUnderTest source = SystemUnderTest.ringtail("Ringtail", nodes, true, node)) {
             if (parts.contains(Part.lag)) {
                 measureLag(table, source, nodes == 1 ? 30_000 : 10_000);
             }

@@ -62,11 +62,7 @@ public final class GrowthCommand extends Subcommand {
         for (Mix mix : only == null ? all : Mix.named(only, all)) {
             int limit = mix.conditions().memoryLimitMegabytes().orElse(memoryLimitMegabytes);
             SystemUnderTest.Starter node = options -> ServerUnderTest.ringtail("", newGroup(limit), limit, options);
-            measure(
-                    mix,
-                    _ -> nodes == 1
-                            ? SystemUnderTest.of("Ringtail", node.start(List.of()))
-                            : SystemUnderTest.ringtailCluster("Ringtail", nodes, true, node));
+            measure(mix, _ -> SystemUnderTest.ringtail("Ringtail", nodes, true, node));
             if (kvrocks instanceof Path program) {
                 List<String> options = List.of(
                         "--rocksdb.block_cache_size",

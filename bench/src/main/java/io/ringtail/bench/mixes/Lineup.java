@@ -180,12 +180,7 @@ final class Lineup {
     }
 
     private Contestant ringtail(String name, int count, Function<Mix, SystemUnderTest.Starter> node) {
-        return new Contestant(
-                name,
-                false,
-                mix -> count == 1
-                        ? SystemUnderTest.of(name, node.apply(mix).start(List.of()))
-                        : SystemUnderTest.ringtailCluster(name, count, !toOneNode, node.apply(mix)));
+        return new Contestant(name, false, mix -> SystemUnderTest.ringtail(name, count, !toOneNode, node.apply(mix)));
     }
 
     /** A feed without a group waits from its second entry on. All nodes go on listing its keys and their expiries. */

@@ -88,10 +88,8 @@ public final class Testbed {
     }
 
     public SystemUnderTest startNodes(int count) throws IOException {
-        return count == 1
-                ? startNode(MEMORY_MEGABYTES)
-                : SystemUnderTest.ringtailCluster(
-                        "Ringtail", count, true, options -> ServerUnderTest.ringtail(core, MEMORY_MEGABYTES, options));
+        return SystemUnderTest.ringtail(
+                "Ringtail", count, true, options -> ServerUnderTest.ringtail(core, MEMORY_MEGABYTES, options));
     }
 
     /**
