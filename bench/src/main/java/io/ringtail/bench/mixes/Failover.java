@@ -1,11 +1,9 @@
 package io.ringtail.bench.mixes;
 
-import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.mixes.Mix.Operation;
-import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,10 +31,7 @@ final class Failover {
         boolean ignored = killed.destroyForcibly();
         while (true) {
             ErrorTally errors = new ErrorTally();
-            LoadGenerator.run(
-                    port,
-                    new Extent(1, PIPELINE, PIPELINE, Double.MAX_VALUE),
-                    _ -> new MixClient(probes, PIPELINE, Waiting.NEVER, draws, errors));
+            MixClient.run(port, new Extent(1, PIPELINE, PIPELINE, Double.MAX_VALUE), probes, draws, errors);
             long nanos = System.nanoTime() - startNanos;
             if (errors.count() == 0 && !killed.isAlive()) {
                 return nanos / 1e6;

@@ -1,8 +1,8 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.load.Info;
-import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
+import io.ringtail.bench.load.LoadResult;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.protocol.client.Reply;
@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * may have needed a second copy. Confined to one thread; the load and the import have their own.
  */
 final class FollowSoak {
-
     private static final int MEMORY_MEGABYTES = 384;
     private static final int TIMEOUT_MILLIS = 120_000;
     private static final int PAGE_KEYS = 200;
@@ -168,13 +167,8 @@ final class FollowSoak {
     private long load(List<Mix.Operation> operations, Extent extent, Draws from) throws IOException {
         // A command may meet a node that dies. The comparison goes by what the cluster has in the end.
         ErrorTally errors = new ErrorTally();
-        return LoadGenerator.run(
-                                Arrays.copyOf(cluster.ports(), 2),
-                                extent,
-                                _ -> new MixClient(
-                                        operations, extent.pipeline(), MixClient.Waiting.NEVER, from, errors))
-                        .requests()
-                - errors.count();
+        LoadResult result = MixClient.run(Arrays.copyOf(cluster.ports(), 2), extent, operations, from, errors);
+        return result.requests() - errors.count();
     }
 
     private void fill(Mix mix, double share) throws IOException {

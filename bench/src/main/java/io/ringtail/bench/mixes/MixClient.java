@@ -60,10 +60,16 @@ final class MixClient implements Client {
      */
     static LoadResult run(int[] ports, Extent extent, List<Operation> operations, Draws draws) throws IOException {
         ErrorTally errors = new ErrorTally();
-        LoadResult result = LoadGenerator.run(
-                ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors));
+        LoadResult result = run(ports, extent, operations, draws, errors);
         errors.requireNone("the server");
         return result;
+    }
+
+    /** The same, but error replies are only counted. */
+    static LoadResult run(int[] ports, Extent extent, List<Operation> operations, Draws draws, ErrorTally errors)
+            throws IOException {
+        return LoadGenerator.run(
+                ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors));
     }
 
     @Override

@@ -1,10 +1,8 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.Subcommand;
-import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.mixes.Mix.Operation;
-import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -16,7 +14,6 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "train", hidden = true, description = "Sends all kinds of work to servers on this machine.")
 public final class TrainCommand extends Subcommand {
-
     private static final int CLIENTS = 24;
     private static final int FILL_PIPELINE = 32;
     private static final List<Integer> PIPELINES = List.of(16, 1);
@@ -55,9 +52,6 @@ public final class TrainCommand extends Subcommand {
     }
 
     private long run(List<Operation> operations, Extent extent) throws IOException {
-        Draws draws = Draws.from(0);
-        return LoadGenerator.run(
-                        ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors))
-                .requests();
+        return MixClient.run(ports, extent, operations, Draws.from(0), errors).requests();
     }
 }
