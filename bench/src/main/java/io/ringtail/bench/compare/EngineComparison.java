@@ -2,6 +2,7 @@ package io.ringtail.bench.compare;
 
 import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.Median;
+import io.ringtail.bench.ProcFile;
 import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.bench.TextTable;
@@ -219,16 +220,7 @@ public final class EngineComparison extends Subcommand {
 
     /** What this process has given to write calls so far; not a number where nobody counts. */
     private static double bytesWritten() throws IOException {
-        Path counters = Path.of("/proc/self/io");
-        if (!Files.isReadable(counters)) {
-            return Double.NaN;
-        }
-        for (String line : Files.readAllLines(counters)) {
-            if (line.startsWith("wchar: ")) {
-                return Long.parseLong(line.substring("wchar: ".length()).strip());
-            }
-        }
-        return Double.NaN;
+        return ProcFile.number(ProcessHandle.current().pid(), "io", "wchar");
     }
 
     private static TextTable table(List<Contender> contenders, Map<String, double[][]> figures) {

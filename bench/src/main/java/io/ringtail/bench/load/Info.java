@@ -1,8 +1,8 @@
 package io.ringtail.bench.load;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.local.Answer;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,14 +13,7 @@ public record Info(Map<String, String> fields) {
         if (!(server.request("INFO") instanceof Reply.Bulk bulk)) {
             throw new IOException(server.name() + " does not answer INFO");
         }
-        Map<String, String> fields = new HashMap<>();
-        for (String line : bulk.text().lines().toList()) {
-            int colon = line.indexOf(':');
-            if (colon > 0) {
-                fields.put(line.substring(0, colon), line.substring(colon + 1));
-            }
-        }
-        return new Info(fields);
+        return new Info(Answer.fields(bulk.text()));
     }
 
     /** The product and its version. Every product also claims a version of Redis, so that name is tried last. */

@@ -1,6 +1,7 @@
 package io.ringtail.bench.load;
 
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.ProcFile;
 import io.ringtail.bench.Programs;
 import io.ringtail.bench.TemporaryDirectory;
 import io.ringtail.protocol.client.BlockingClient;
@@ -267,20 +268,11 @@ public final class ServerUnderTest implements Closeable {
 
     /** The same without mapped files, which are page cache that the kernel may take back. */
     public double anonymousMegabytes() throws IOException {
-        return statusMegabytes("RssAnon:") + statusMegabytes("RssShmem:");
+        return statusMegabytes("RssAnon") + statusMegabytes("RssShmem");
     }
 
     private double statusMegabytes(String field) throws IOException {
-        Path file = Path.of("/proc/" + pid() + "/status");
-        if (!Files.isReadable(file)) {
-            return Double.NaN;
-        }
-        for (String line : Files.readAllLines(file)) {
-            if (line.startsWith(field)) {
-                return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024 / 1e6;
-            }
-        }
-        return Double.NaN;
+        return ProcFile.number(pid(), "status", field) * 1024 / 1e6;
     }
 
     /** Stops it where it is, so that it does not disturb another's turn, until {@link #resume}. */

@@ -1,10 +1,9 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.ProcFile;
 import io.ringtail.bench.load.ServerUnderTest;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -26,13 +25,7 @@ final class PeakUse implements AutoCloseable {
 
     /** The bytes that a server's process has given to the disk; NaN where the system does not tell. */
     static double writtenBytes(ServerUnderTest server) throws IOException {
-        Path file = Path.of("/proc/" + server.pid() + "/io");
-        List<String> lines = Files.isReadable(file) ? Files.readAllLines(file) : List.of();
-        return lines.stream()
-                .filter(line -> line.startsWith("write_bytes:"))
-                .mapToDouble(line -> Double.parseDouble(line.replaceAll("[^0-9]", "")))
-                .findFirst()
-                .orElse(Double.NaN);
+        return ProcFile.number(server.pid(), "io", "write_bytes");
     }
 
     private synchronized void look(ServerUnderTest server) {

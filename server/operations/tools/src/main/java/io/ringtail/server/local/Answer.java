@@ -26,7 +26,7 @@ public final class Answer {
     }
 
     /** The lines {@code name:value} of an answer such as that to {@code INFO}. */
-    static Map<String, String> fields(String text) {
+    public static Map<String, String> fields(String text) {
         Map<String, String> fields = new HashMap<>();
         text.lines().forEach(line -> {
             int colon = line.indexOf(':');
