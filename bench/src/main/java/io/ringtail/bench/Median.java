@@ -1,6 +1,8 @@
 package io.ringtail.bench;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
 
 /** The middle of a few figures: one round that something disturbed does not move it. Pure. */
 public final class Median {
@@ -17,6 +19,10 @@ public final class Median {
         }
         int middle = sorted.length / 2;
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+    }
+
+    public static <T> double of(List<T> rounds, ToDoubleFunction<T> figure) {
+        return of(rounds.stream().mapToDouble(figure).toArray());
     }
 
     /** The median of {@code a[i] / b[i]}: each round's ratio is of figures that were taken side by side. */

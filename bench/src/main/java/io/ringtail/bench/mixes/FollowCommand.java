@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -127,16 +126,12 @@ public final class FollowCommand extends Subcommand {
                 table.row(
                         source.name(),
                         (double) offered,
-                        median(all, FollowLag.Round::writtenPerSecond),
-                        median(all, FollowLag.Round::p50Millis),
-                        median(all, FollowLag.Round::p99Millis),
-                        median(all, FollowLag.Round::maxMillis));
+                        Median.of(all, FollowLag.Round::writtenPerSecond),
+                        Median.of(all, FollowLag.Round::p50Millis),
+                        Median.of(all, FollowLag.Round::p99Millis),
+                        Median.of(all, FollowLag.Round::maxMillis));
             }
         }
-    }
-
-    private static double median(List<FollowLag.Round> all, ToDoubleFunction<FollowLag.Round> figure) {
-        return Median.of(all.stream().mapToDouble(figure).toArray());
     }
 
     /** In both cases all keys are watched: by a follower that has gone, or by one that reads nothing. */

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * background of another. One that fails leaves the heat. Confined to the driver's thread.
  */
 final class Heat {
-
     private interface Step {
         void take(Runner runner) throws IOException;
     }
@@ -105,11 +104,11 @@ final class Heat {
             boolean isLast = i == repeats;
             each(runner -> {
                 Series begun = runner.series.get(pipeline);
-                Series series = begun == null ? runner.trial.beginSeries(pipeline) : begun;
+                Series series = begun == null ? new Series(pipeline, runner.system) : begun;
                 runner.series.put(pipeline, series);
                 runner.trial.measure(series);
                 if (isLast) {
-                    runner.rows.put(pipeline, runner.trial.endSeries(series));
+                    runner.rows.put(pipeline, series.end());
                 }
             });
         }
@@ -127,7 +126,7 @@ final class Heat {
             if (awake != runner) {
                 stopAwake();
                 awake = runner;
-                runner.trial.resume();
+                runner.system.resume();
             }
             step.take(runner);
         } catch (IOException e) {

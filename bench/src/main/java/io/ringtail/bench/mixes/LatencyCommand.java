@@ -65,7 +65,7 @@ public final class LatencyCommand extends Subcommand {
         if (directory == null || !Files.isWritable(directory) || Files.isDirectory(plot)) {
             throw new IllegalArgumentException("--plot " + plot + ": it cannot be written");
         }
-        Trial.Plan plan = options.plan(List.of(pipeline), Math.min(RATE_SECONDS, seconds));
+        Trial.Plan plan = options.plan(List.of(pipeline), Math.min(RATE_SECONDS, seconds), Long.MAX_VALUE);
         List<Mix> builtIn = Stream.concat(Mix.builtIn().stream(), Mix.read("beyond-memory.txt").stream())
                 .toList();
         List<Mix> mixes = options.mixes(builtIn, builtIn, plan.pipelines());

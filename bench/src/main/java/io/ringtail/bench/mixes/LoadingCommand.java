@@ -29,7 +29,7 @@ public final class LoadingCommand extends Subcommand {
     @Override
     protected int run() throws IOException {
         requireWithin("--rounds", rounds, 1, 1000);
-        Trial.Plan plan = options.plan(PIPELINES, 0);
+        Trial.Plan plan = options.plan(PIPELINES, 0, Long.MAX_VALUE);
         List<Mix> builtIn = Mix.read("loading.txt");
         List<Mix> mixes = options.mixes(builtIn, builtIn, PIPELINES);
         List<Contestant> contestants = options.takePlaces(this::progress);

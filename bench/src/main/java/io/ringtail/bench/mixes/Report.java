@@ -47,9 +47,8 @@ final class Report {
     }
 
     private double median(Row row, Contestant contestant, Figure figure) {
-        return Median.of(rows.getOrDefault(row, Map.of()).getOrDefault(contestant, List.of()).stream()
-                .mapToDouble(round -> round.getOrDefault(figure, Double.NaN))
-                .toArray());
+        List<Map<Figure, Double>> rounds = rows.getOrDefault(row, Map.of()).getOrDefault(contestant, List.of());
+        return Median.of(rounds, round -> round.getOrDefault(figure, Double.NaN));
     }
 
     String rates() {

@@ -2,6 +2,8 @@ package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.Median;
 import io.ringtail.bench.load.Info;
+import io.ringtail.bench.load.SystemUnderTest;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,14 +16,15 @@ import java.util.Map;
 final class Series {
     final int pipeline;
 
+    private final SystemUnderTest system;
     private final List<Info> before;
     private final List<Map<Figure, Double>> measured = new ArrayList<>();
     private double operations;
 
-    /** @param before of each server */
-    Series(int pipeline, List<Info> before) {
+    Series(int pipeline, SystemUnderTest system) throws IOException {
         this.pipeline = pipeline;
-        this.before = before;
+        this.system = system;
+        this.before = system.ofEach(Info::of);
     }
 
     /** Also operations that were not timed. */
@@ -34,14 +37,11 @@ final class Series {
     }
 
     /** One measurement without a rate leaves the series without one. */
-    Map<Figure, Double> end(List<Info> after) {
+    Map<Figure, Double> end() throws IOException {
+        List<Info> after = system.ofEach(Info::of);
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         for (Figure figure : measured.getFirst().keySet()) {
-            figures.put(
-                    figure,
-                    Median.of(measured.stream()
-                            .mapToDouble(each -> each.getOrDefault(figure, Double.NaN))
-                            .toArray()));
+            figures.put(figure, Median.of(measured, each -> each.getOrDefault(figure, Double.NaN)));
         }
         for (int i = 0; i < after.size(); i++) {
             Info now = after.get(i);

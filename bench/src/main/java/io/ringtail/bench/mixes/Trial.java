@@ -184,14 +184,6 @@ final class Trial {
         }
     }
 
-    void resume() throws IOException {
-        system.resume();
-    }
-
-    Series beginSeries(int pipeline) throws IOException {
-        return new Series(pipeline, system.ofEach(Info::of));
-    }
-
     /** Adds a measurement. A moment of load comes first, in which a system that was stopped catches up. */
     void measure(Series series) throws IOException {
         if (plan.warmupSeconds > 0) {
@@ -199,10 +191,6 @@ final class Trial {
             series.count(drive(series.pipeline, seconds, plan.operationsMax).requests());
         }
         series.add(time(series));
-    }
-
-    Map<Figure, Double> endSeries(Series series) throws IOException {
-        return series.end(system.ofEach(Info::of));
     }
 
     /** Adds the bytes of an operation to the figures of each depth of pipeline. */

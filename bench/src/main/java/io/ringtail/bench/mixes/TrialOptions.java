@@ -92,10 +92,6 @@ final class TrialOptions {
     }
 
     /** @param seconds of each measurement of the highest rate */
-    Trial.Plan plan(List<Integer> pipelines, double seconds) {
-        return plan(pipelines, seconds, Long.MAX_VALUE);
-    }
-
     Trial.Plan plan(List<Integer> pipelines, double seconds, long operationsMax) {
         double usualWarmup = lineup.nodes() == 1 ? WARMUP_SECONDS : CLUSTER_WARMUP_SECONDS;
         double warmup = warmupSeconds == null ? usualWarmup : warmupSeconds;
