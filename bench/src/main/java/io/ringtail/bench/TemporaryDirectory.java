@@ -5,7 +5,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -47,18 +46,8 @@ public final class TemporaryDirectory implements Closeable {
     public long bytes(String suffix) throws IOException {
         try (Stream<Path> files = Files.walk(path)) {
             return files.filter(file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
-                    .mapToLong(TemporaryDirectory::size)
+                    .mapToLong(file -> file.toFile().length()) // 0 if it was deleted while we walked
                     .sum();
-        }
-    }
-
-    private static long size(Path file) {
-        try {
-            return Files.size(file);
-        } catch (NoSuchFileException e) {
-            return 0; // deleted while we walked
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringtail.bench.changes;
 
+import io.ringtail.bench.Subcommand;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
@@ -30,9 +31,7 @@ record Dataset(int keys, int valueBytes) {
     private static final int NOISE_BYTES = 1 << 20;
 
     Dataset {
-        if (valueBytes < 32 || valueBytes > NOISE_BYTES / 2) {
-            throw new IllegalArgumentException("--value-size " + valueBytes + ", must be 32 to " + NOISE_BYTES / 2);
-        }
+        Subcommand.requireWithin("--value-size", valueBytes, 32, NOISE_BYTES / 2);
     }
 
     static String key(int index) {

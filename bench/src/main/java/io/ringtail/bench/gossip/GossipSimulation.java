@@ -98,21 +98,7 @@ public final class GossipSimulation {
                 calls.reply(senderId, message, 0, message.length);
                 return;
             }
-            gossiper.request(
-                    new ReplyPath() {
-                        @Override
-                        public long memberId() {
-                            return senderId;
-                        }
-
-                        @Override
-                        public void send(byte[] reply, int offset, int size) {
-                            Node.this.send(senderId, reply, offset, size);
-                        }
-                    },
-                    message,
-                    0,
-                    message.length);
+            gossiper.request(new WayBack(this, senderId), message, 0, message.length);
         }
 
         /** Counts whom it newly suspects, as it publishes it. */
@@ -181,6 +167,13 @@ public final class GossipSimulation {
         public boolean offload(Runnable blocking) {
             blocking.run();
             return true;
+        }
+    }
+
+    private record WayBack(Transport transport, long memberId) implements ReplyPath {
+        @Override
+        public void send(byte[] reply, int offset, int size) {
+            transport.send(memberId, reply, offset, size);
         }
     }
 

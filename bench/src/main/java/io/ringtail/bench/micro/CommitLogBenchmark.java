@@ -49,23 +49,12 @@ public class CommitLogBenchmark extends MicroBenchmark {
     public void open() throws IOException {
         Path inMemory = Path.of("/dev/shm");
         directory = TemporaryDirectory.create(Files.isWritable(inMemory) ? inMemory : null, "ringtail-log-");
-        CommitLogReplay nothing = new CommitLogReplay() {
-            @Override
-            public void record(Key replayed, Record ignored) {
-                throw new IllegalStateException("a new log holds " + replayed);
-            }
-
-            @Override
-            public void clear(int database, long clearedHlc) {
-                throw new IllegalStateException("a new log clears database " + database);
-            }
-        };
         log = CommitLog.open(
                 new LocalFileSystem(),
                 directory.path(),
                 CommitLogOptions.of(1, Thread.ofPlatform().daemon().name("log").factory()).withPolicy(SyncPolicy.NO),
                 LogPosition.START,
-                nothing,
+                new CommitLogReplay.Ignoring(),
                 writeLock,
                 new CommitLogListener() {});
     }

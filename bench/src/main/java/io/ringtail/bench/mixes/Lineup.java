@@ -2,6 +2,7 @@ package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.CpuAffinity;
 import io.ringtail.bench.Programs;
+import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.protocol.client.Reply;
@@ -93,9 +94,7 @@ final class Lineup {
      * @throws IllegalArgumentException when an option asks for something that is not there
      */
     List<Contestant> contestants(int core) {
-        if (nodes < 1 || nodes > 9) {
-            throw new IllegalArgumentException("--nodes " + nodes + ", must be 1 to 9");
-        }
+        Subcommand.requireWithin("--nodes", nodes, 1, 9);
         List<Contestant> all = new ArrayList<>();
         all.add(ringtail("Ringtail", nodes, thisVersion("", List.of(), core)));
         String redisProgram = program(Peer.redis, redis, "redis-server");
