@@ -19,8 +19,11 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * The shopping cart of the Dynamo paper: three nodes are cut into one and two, a client on each side puts something
  * into the same cart, the cut heals, and both carts become one. Every step is told. Confined to one thread.
+ *
+ * @param cluster that is not there yet; it is left running
+ * @param port of its first node
  */
-final class CartStory {
+record CartStory(LocalCluster cluster, int port, Consumer<String> out) {
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final List<String> OPTIONS = List.of("--memory-limit", "64mb", "--quorum", "sloppy", "--keyspace", "cart: conflict siblings");
     private static final String CART = "cart:7";
@@ -30,30 +33,8 @@ final class CartStory {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long LOOK_EVERY_MILLIS = 50;
 
-    private final LocalCluster cluster;
-    private final int port;
-    private final Consumer<String> out;
-
-    /**
-     * @param cluster that is not there yet; it is left running
-     * @param port of its first node
-     */
-    CartStory(LocalCluster cluster, int port, Consumer<String> out) {
-        this.cluster = cluster;
-        this.port = port;
-        this.out = out;
-    }
-
     /** @throws IOException when something does not come about, or a node fails */
     void tell() throws IOException {
-        try {
-            tellOf();
-        } catch (JedisException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    private void tellOf() throws IOException {
         say("Three nodes start, on ports " + port + " to " + (port + 2) + ": quorum sloppy, keyspace cart: conflict siblings");
         cluster.up(NODES.size(), port, null, null, null, OPTIONS);
         try (Jedis annsConnection = connect(1); Jedis bobsConnection = connect(3)) {
@@ -86,6 +67,8 @@ final class CartStory {
                     show("Node " + node, new ShoppingCart(connection, CART).read());
                 }
             }
+        } catch (JedisException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 

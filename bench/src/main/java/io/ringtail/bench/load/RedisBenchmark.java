@@ -11,16 +11,11 @@ import java.util.List;
  * The program {@code redis-benchmark} as a driver: it is not ours, which is its worth. It counts requests, not
  * seconds, so its first run with a load is a guess of how many there will be time for. Confined to one thread; what
  * it starts has ended when it returns.
+ *
+ * @param core to run on; negative for any
  */
-public final class RedisBenchmark {
+public record RedisBenchmark(int core) {
     private static final long PROBE_REQUESTS = 20_000;
-
-    private final int core;
-
-    /** @param core to run on; negative for any */
-    public RedisBenchmark(int core) {
-        this.core = core;
-    }
 
     /** @param test the options that choose one of its tests */
     public LoadResult run(int port, Extent extent, List<String> test) throws IOException {

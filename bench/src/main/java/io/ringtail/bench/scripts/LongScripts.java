@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /** What another client notices while the worst scripts run. Confined to the main thread. */
-final class LongScripts {
+record LongScripts(ServerUnderTest server, double seconds) {
     private static final int TIMEOUT_MILLIS = 120_000;
     private static final long INTERVAL_NANOS = 1_000_000;
     private static final int FILLED_AT_ONCE = 1000;
@@ -32,14 +32,6 @@ final class LongScripts {
             new Row("recursion", "local function f() return 1 + f() end return f()"),
             new Row("KEYS *", "return #redis.call('keys', '*')"),
             new Row("KEYS without a match", "return #redis.call('keys', '*none')"));
-
-    private final ServerUnderTest server;
-    private final double seconds;
-
-    LongScripts(ServerUnderTest server, double seconds) {
-        this.server = server;
-        this.seconds = seconds;
-    }
 
     TextTable measure(int keys) throws IOException {
         TextTable table = new TextTable().row("beside", "p99, ms", "paced p99", "max", "script's first reply");
