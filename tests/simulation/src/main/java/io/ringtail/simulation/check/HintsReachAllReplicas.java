@@ -1,7 +1,7 @@
 package io.ringtail.simulation.check;
 
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proves that hints do what they are for: once all are delivered, and without any read, every acknowledged change is on
@@ -14,28 +14,19 @@ public final class HintsReachAllReplicas {
     private HintsReachAllReplicas() {}
 
     public static List<Violation> check(History history, FinalState state) {
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
-            List<Integer> replicas = state.replicas().get(key.key());
-            if (replicas == null || key.hasEndings()) {
-                continue;
-            }
-            for (int node : replicas) {
-                Held held = state.held(node, key.key());
-                Version version = held == null ? Version.NONE : held.version();
-                for (Operation change : key.acknowledged()) {
-                    Version acknowledged = change.version();
-                    if (version != null && acknowledged != null && version.isOlderThan(acknowledged)) {
-                        violations.add(new Violation(
-                                HintsReachAllReplicas.class,
-                                key.key(),
-                                "n" + node + " has never been told; it holds " + held,
-                                change));
-                        break;
-                    }
-                }
+        return history.violationsAmong(
+                key -> key.hasEndings() ? List.of() : state.replicas().getOrDefault(key.key(), List.of()),
+                (key, node) -> of(key, node, state.held(node, key.key())));
+    }
+
+    private static @Nullable Violation of(KeyHistory key, int node, @Nullable Held held) {
+        Version version = held == null ? Version.NONE : held.version();
+        for (Operation change : key.acknowledged()) {
+            if (change.isNewerThan(version)) {
+                String what = "n" + node + " has never been told; it holds " + held;
+                return new Violation(HintsReachAllReplicas.class, key.key(), what, change);
             }
         }
-        return violations;
+        return null;
     }
 }

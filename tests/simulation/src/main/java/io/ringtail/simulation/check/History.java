@@ -4,12 +4,14 @@ import io.ringtail.simulation.check.Operation.Kind;
 import io.ringtail.simulation.check.Operation.Outcome;
 import io.ringtail.simulation.check.Operation.Request;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,20 @@ public final class History {
     /** What a check finds in the history of each key. */
     List<Violation> violations(Function<KeyHistory, @Nullable Violation> check) {
         return byKey().values().stream().map(check).filter(Objects::nonNull).toList();
+    }
+
+    /** What a check finds in each of some parts of each key, such as its reads. */
+    <T> List<Violation> violationsAmong(
+            Function<KeyHistory, Collection<T>> parts, BiFunction<KeyHistory, T, @Nullable Violation> check) {
+        List<Violation> violations = new ArrayList<>();
+        for (KeyHistory key : byKey().values()) {
+            for (T part : parts.apply(key)) {
+                if (check.apply(key, part) instanceof Violation violation) {
+                    violations.add(violation);
+                }
+            }
+        }
+        return violations;
     }
 
     /** Whether everything was ever to be deleted at once. */

@@ -24,8 +24,8 @@ public final class NothingAcknowledgedIsLost {
             if (key.acknowledged().isEmpty()) {
                 continue;
             }
-            Held left = state.replicas().containsKey(key.key()) ? state.merged(key.key()) : null;
             if (state.replicas().containsKey(key.key())) {
+                Held left = state.merged(key.key());
                 add(violations, left(key, left == null ? null : left.value(), version(left), state, null));
             }
             for (Operation read : state.lastReads()) {
@@ -59,12 +59,7 @@ public final class NothingAcknowledgedIsLost {
         }
         Predicate<Operation> isMet = read == null ? any -> true : change -> read.quorum().meetsAfterwards(change.quorum());
         for (Operation change : key.acknowledged()) {
-            Version acknowledged = change.version();
-            if (version != null
-                    && acknowledged != null
-                    && version.isOlderThan(acknowledged)
-                    && isMet.test(change)
-                    && (read == null || change.precedes(read))) {
+            if (change.isNewerThan(version) && isMet.test(change) && (read == null || change.precedes(read))) {
                 return violation(key, "what is left, version " + version + ", is older than an acknowledged write", change, read);
             }
         }

@@ -1,8 +1,8 @@
 package io.ringtail.simulation.check;
 
 import io.ringtail.simulation.check.Operation.Outcome;
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proves that whatever was read had been written: to that key, by an operation that had begun, and that was not said to
@@ -12,30 +12,23 @@ public final class NothingInvented {
     private NothingInvented() {}
 
     public static List<Violation> check(History history) {
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
-            if (!key.counts().isEmpty()) {
-                continue; // EveryIncrementCounts looks at those
-            }
-            for (Operation read : key.reads()) {
-                String result = read.result();
-                if (result == null) {
-                    continue;
-                }
-                Operation writer = key.writerOf(result);
-                if (writer == null && isCount(result, key)) {
-                    continue;
-                }
-                if (writer == null) {
-                    violations.add(violation(key, "a read saw what nobody wrote", read));
-                } else if (writer.outcome() == Outcome.REFUSED) {
-                    violations.add(violation(key, "a read saw a write that was refused", writer, read));
-                } else if (read.returnedAt() < writer.invokedAt()) {
-                    violations.add(violation(key, "a read saw a value before it was written", writer, read));
-                }
-            }
+        // EveryIncrementCounts looks at keys with counts.
+        return history.violationsAmong(key -> key.counts().isEmpty() ? key.reads() : List.of(), NothingInvented::of);
+    }
+
+    private static @Nullable Violation of(KeyHistory key, Operation read) {
+        String result = read.result();
+        if (result == null) {
+            return null;
         }
-        return violations;
+        Operation writer = key.writerOf(result);
+        if (writer == null) {
+            return isCount(result, key) ? null : violation(key, "a read saw what nobody wrote", read);
+        }
+        if (writer.outcome() == Outcome.REFUSED) {
+            return violation(key, "a read saw a write that was refused", writer, read);
+        }
+        return read.precedes(writer) ? violation(key, "a read saw a value before it was written", writer, read) : null;
     }
 
     /** Whether it is a number that as many increments as there were can have come to. */

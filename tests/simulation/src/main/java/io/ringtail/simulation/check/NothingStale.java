@@ -1,6 +1,5 @@
 package io.ringtail.simulation.check;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,32 +16,15 @@ public final class NothingStale {
     private NothingStale() {}
 
     public static List<Violation> check(History history) {
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
-            for (Operation read : key.reads()) {
-                Violation violation = byVersion(key, read);
-                if (violation == null) {
-                    violation = byTime(key, read);
-                }
-                if (violation != null) {
-                    violations.add(violation);
-                }
-            }
-        }
-        return violations;
+        return history.violationsAmong(KeyHistory::reads, (key, read) -> {
+            Violation violation = byVersion(key, read);
+            return violation != null ? violation : byTime(key, read);
+        });
     }
 
     private static @Nullable Violation byVersion(KeyHistory key, Operation read) {
-        Version seen = read.version();
-        if (seen == null) {
-            return null;
-        }
         for (Operation change : key.acknowledged()) {
-            Version acknowledged = change.version();
-            if (acknowledged != null
-                    && change.precedes(read)
-                    && read.mustMeet(change)
-                    && seen.isOlderThan(acknowledged)) {
+            if (change.isNewerThan(read.version()) && change.precedes(read) && read.mustMeet(change)) {
                 return new Violation(
                         NothingStale.class, key.key(), "a read saw an older version than was acknowledged before it", change, read);
             }

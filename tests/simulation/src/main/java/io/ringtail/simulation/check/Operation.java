@@ -214,6 +214,11 @@ public final class Operation {
         return version;
     }
 
+    /** Whether both its version and the other are told, and its own is the greater. */
+    boolean isNewerThan(@Nullable Version other) {
+        return version != null && other != null && other.isOlderThan(version);
+    }
+
     public long invokedAt() {
         return invokedAt;
     }

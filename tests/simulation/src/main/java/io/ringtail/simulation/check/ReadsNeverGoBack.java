@@ -1,6 +1,7 @@
 package io.ringtail.simulation.check;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,27 +23,20 @@ public final class ReadsNeverGoBack {
     private ReadsNeverGoBack() {}
 
     public static List<Violation> check(History history) {
-        List<Violation> violations = new ArrayList<>();
-        for (KeyHistory key : history.byKey().values()) {
-            Map<Integer, List<Operation>> byDatacenter = new TreeMap<>();
-            for (Operation read : key.reads()) {
-                if (read.quorum().meets(read.quorum())) {
-                    byDatacenter.computeIfAbsent(read.quorum().datacenter(), unused -> new ArrayList<>()).add(read);
-                }
-            }
-            byDatacenter.values().forEach(reads -> check(key, reads, violations));
-        }
-        return violations;
+        return history.violationsAmong(ReadsNeverGoBack::majorityReadsByDatacenter, (key, reads) -> {
+            Violation violation = byVersion(key, reads);
+            return violation != null ? violation : byValue(key, reads);
+        });
     }
 
-    private static void check(KeyHistory key, List<Operation> reads, List<Violation> violations) {
-        Violation violation = byVersion(key, reads);
-        if (violation == null) {
-            violation = byValue(key, reads);
+    private static Collection<List<Operation>> majorityReadsByDatacenter(KeyHistory key) {
+        Map<Integer, List<Operation>> byDatacenter = new TreeMap<>();
+        for (Operation read : key.reads()) {
+            if (read.quorum().meets(read.quorum())) {
+                byDatacenter.computeIfAbsent(read.quorum().datacenter(), unused -> new ArrayList<>()).add(read);
+            }
         }
-        if (violation != null) {
-            violations.add(violation);
-        }
+        return byDatacenter.values();
     }
 
     private static @Nullable Violation byVersion(KeyHistory key, List<Operation> reads) {
@@ -52,25 +46,18 @@ public final class ReadsNeverGoBack {
         Operation newest = null;
         int over = 0;
         for (Operation read : reads) {
-            Version seen = read.version();
-            if (seen == null) {
+            if (read.version() == null) {
                 continue;
             }
             while (over < byEnd.size() && byEnd.get(over).precedes(read)) {
-                newest = newer(newest, byEnd.get(over++));
+                Operation earlier = byEnd.get(over++);
+                newest = newest != null && newest.isNewerThan(earlier.version()) ? newest : earlier;
             }
-            if (newest != null && seen.isOlderThan(Objects.requireNonNull(newest.version()))) {
+            if (newest != null && newest.isNewerThan(read.version())) {
                 return new Violation(ReadsNeverGoBack.class, key.key(), "a read saw an older version than one before it", newest, read);
             }
         }
         return null;
-    }
-
-    private static Operation newer(@Nullable Operation one, Operation other) {
-        return one != null
-                        && Objects.requireNonNull(other.version()).isOlderThan(Objects.requireNonNull(one.version()))
-                ? one
-                : other;
     }
 
     private static @Nullable Violation byValue(KeyHistory key, List<Operation> reads) {
