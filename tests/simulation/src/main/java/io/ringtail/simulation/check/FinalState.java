@@ -17,7 +17,6 @@ public record FinalState(
         Map<Integer, Map<String, Held>> contents,
         List<Operation> lastReads,
         long highestWallMillis) {
-
     /** What a node holds under a key; null for nothing. */
     @Nullable Held held(int node, String key) {
         Map<String, Held> ofNode = contents.get(node);

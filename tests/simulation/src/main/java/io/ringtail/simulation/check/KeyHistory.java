@@ -2,11 +2,11 @@ package io.ringtail.simulation.check;
 
 import io.ringtail.simulation.check.Operation.Kind;
 import io.ringtail.simulation.check.Operation.Outcome;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,6 @@ public record KeyHistory(
         List<Operation> siblingExpiries,
         List<Operation> counts,
         Map<String, Operation> writers) {
-
     static KeyHistory of(String key, List<Operation> operations) {
         Map<String, Operation> writers = new HashMap<>();
         for (Operation operation : operations) {
@@ -73,18 +72,11 @@ public record KeyHistory(
 
     /** Deletes that can have taken effect by {@code position}, of counters that merge, too. */
     List<Operation> deletesBegunBy(long position) {
-        List<Operation> found = new ArrayList<>();
-        for (Operation change : siblingWrites) {
-            if (change.request().value() == null && change.invokedAt() < position) {
-                found.add(change);
-            }
-        }
-        for (Operation change : changes) {
-            if (change.kind() == Kind.DELETE && change.invokedAt() < position) {
-                found.add(change);
-            }
-        }
-        return found;
+        return Stream.concat(
+                        siblingWrites.stream().filter(change -> change.request().value() == null),
+                        changes.stream().filter(change -> change.kind() == Kind.DELETE))
+                .filter(delete -> delete.invokedAt() < position)
+                .toList();
     }
 
     /**
@@ -129,12 +121,8 @@ public record KeyHistory(
      * {@code position} and saw {@code highestMillis} at most.
      */
     boolean mayHaveEnded(long position, long highestMillis) {
-        for (Operation ending : endings) {
-            if (ending.invokedAt() < position && ending.request().expireAtMillis() <= highestMillis) {
-                return true;
-            }
-        }
-        return false;
+        return endings.stream()
+                .anyMatch(ending -> ending.invokedAt() < position && ending.request().expireAtMillis() <= highestMillis);
     }
 
     /** Whether only writes of values set ends, so that a value's end is known from its writer alone. */

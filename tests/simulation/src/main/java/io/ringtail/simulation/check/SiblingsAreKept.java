@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,12 +108,8 @@ public final class SiblingsAreKept {
 
     /** Whether somebody who was there by then may have taken the place of {@code write}. */
     private boolean isSuperseded(Operation write, Operation read) {
-        for (Operation by : key.siblingWrites()) {
-            if (by != write && by.invokedAt() < read.returnedAt() && maySupersede(by, write)) {
-                return true;
-            }
-        }
-        return false;
+        return key.siblingWrites().stream()
+                .anyMatch(by -> by != write && by.invokedAt() < read.returnedAt() && maySupersede(by, write));
     }
 
     private boolean maySupersede(Operation by, Operation write) {
@@ -163,17 +158,13 @@ public final class SiblingsAreKept {
      * one.
      */
     private boolean isPutOff(Operation write, Operation ending, Operation read) {
-        for (Operation expiry : key.siblingExpiries()) {
-            if (expiry.isOk()
-                    && isAbout(expiry, write)
-                    && !hasCome(expiry, read)
-                    && (ending == write || ending.precedes(expiry))
-                    && expiry.precedes(read)
-                    && meets(read, expiry)) {
-                return true;
-            }
-        }
-        return false;
+        return key.siblingExpiries().stream()
+                .anyMatch(expiry -> expiry.isOk()
+                        && isAbout(expiry, write)
+                        && !hasCome(expiry, read)
+                        && (ending == write || ending.precedes(expiry))
+                        && expiry.precedes(read)
+                        && meets(read, expiry));
     }
 
     /**
@@ -249,16 +240,9 @@ public final class SiblingsAreKept {
     private @Nullable Violation tooMany(Operation read) {
         for (String value : read.siblings()) {
             Operation writer = key.writerOf(value);
-            List<String> seen = writer == null ? null : writer.request().seen();
             for (String other : read.siblings()) {
                 Operation before = key.writerOf(other);
-                if (writer == null || before == null) {
-                    continue;
-                }
-                boolean hadSeen = seen == null
-                        ? before.isOk() && before.precedes(writer) && writer.mustMeet(before)
-                        : seen.contains(other);
-                if (hadSeen) {
+                if (writer != null && before != null && hadSeen(writer, other)) {
                     return violation("a write stands beside what its writer had seen", before, writer, read);
                 }
             }
@@ -267,23 +251,22 @@ public final class SiblingsAreKept {
     }
 
     private @Nullable Violation returned(Operation read) {
-        Predicate<Operation> isOver = write -> write.isOk() && write.precedes(read) && meets(read, write);
         for (Operation write : key.siblingWrites()) {
-            if (!isOver.test(write)) {
-                continue;
-            }
-            List<String> seen = write.request().seen();
-            for (String value : read.siblings()) {
-                Operation before = key.writerOf(value);
-                boolean wasSeen = seen == null
-                        ? before != null && before != write && before.isOk() && before.precedes(write) && write.mustMeet(before)
-                        : seen.contains(value);
-                if (wasSeen) {
-                    return violation("a read found what had been superseded before it began", write, read);
-                }
+            boolean isOver = write.isOk() && write.precedes(read) && meets(read, write);
+            if (isOver && read.siblings().stream().anyMatch(value -> hadSeen(write, value))) {
+                return violation("a read found what had been superseded before it began", write, read);
             }
         }
         return null;
+    }
+
+    /** A writer that says nothing of it has seen the acknowledged writes that it must have met. */
+    private boolean hadSeen(Operation write, String value) {
+        List<String> seen = write.request().seen();
+        Operation before = key.writerOf(value);
+        return seen == null
+                ? before != null && before.isOk() && before.precedes(write) && write.mustMeet(before)
+                : seen.contains(value);
     }
 
     private Violation violation(String what, Operation... evidence) {

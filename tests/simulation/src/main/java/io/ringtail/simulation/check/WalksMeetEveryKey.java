@@ -1,10 +1,8 @@
 package io.ringtail.simulation.check;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -20,10 +18,8 @@ public final class WalksMeetEveryKey {
         List<Violation> violations = new ArrayList<>();
         Map<String, Integer> counts = new TreeMap<>();
         met.forEach(key -> counts.merge(key, 1, Integer::sum));
-        Set<String> keys = new HashSet<>(counts.keySet());
-        keys.addAll(state.replicas().keySet());
-        for (String key : keys.stream().sorted().toList()) {
-            int count = counts.getOrDefault(key, 0);
+        state.replicas().keySet().forEach(key -> counts.putIfAbsent(key, 0));
+        counts.forEach((key, count) -> {
             Held held = state.merged(key);
             boolean isThere = held != null && held.value() != null;
             boolean ends = held != null && (held.expireAtMillis() != 0 || held.isHeader());
@@ -33,7 +29,7 @@ public final class WalksMeetEveryKey {
             } else if (count == 0 && isThere && !ends) {
                 violations.add(new Violation(WalksMeetEveryKey.class, key, "a walk did not meet it, its replicas hold " + held));
             }
-        }
+        });
         return violations;
     }
 }
