@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -148,11 +149,7 @@ final class NodeClients {
     }
 
     DataLoop data() {
-        DataLoop known = opened;
-        if (known == null) {
-            throw new IllegalStateException("the loop is not open");
-        }
-        return known;
+        return Objects.requireNonNull(opened, "the loop is not open");
     }
 
     void start() {

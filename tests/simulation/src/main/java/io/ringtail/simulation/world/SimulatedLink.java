@@ -2,9 +2,12 @@ package io.ringtail.simulation.world;
 
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.transport.ReplyPath;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -23,9 +26,9 @@ final class SimulatedLink {
     private static final long BREAK_SPREAD_NANOS = 30_000_000;
     private static final long DUPLICATE_SPREAD_NANOS = 2_000_000_000;
 
-    /** The messages of one turn, one after the other; {@code ends[i]} is where the i-th ends. */
+    /** The messages of one turn, one after the other, and where each of them ends. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Batch(byte[] bytes, int[] ends) {}
+    private record Batch(byte[] bytes, List<Integer> ends) {}
 
     private final SimulatedNetwork network;
     private final SimulatedWorld world;
@@ -124,9 +127,8 @@ final class SimulatedLink {
         private final SimulatedTransport from;
         private final SimulatedTransport to;
         private final Deque<Batch> held = new ArrayDeque<>();
-        private byte[] turn = new byte[256];
-        private int[] ends = new int[4];
-        private int count;
+        private final ByteArrayOutputStream turn = new ByteArrayOutputStream();
+        private final List<Integer> ends = new ArrayList<>();
         private long underWayBytes;
         private long lastArrivalNanos;
 
@@ -136,19 +138,12 @@ final class SimulatedLink {
         }
 
         private boolean add(byte[] message, int offset, int size) {
-            int at = count == 0 ? 0 : ends[count - 1];
-            if (underWayBytes + at + size > UNDER_WAY_MAX_BYTES) {
+            if (underWayBytes + turn.size() + size > UNDER_WAY_MAX_BYTES) {
                 return false;
             }
-            if (turn.length < at + size) {
-                turn = Arrays.copyOf(turn, Math.max(2 * turn.length, at + size));
-            }
-            if (ends.length == count) {
-                ends = Arrays.copyOf(ends, 2 * count);
-            }
-            System.arraycopy(message, offset, turn, at, size);
-            ends[count++] = at + size;
-            if (count == 1) {
+            turn.write(message, offset, size);
+            ends.add(turn.size());
+            if (ends.size() == 1) {
                 from.hasSent(this);
             }
             return true;
@@ -156,16 +151,17 @@ final class SimulatedLink {
 
         /** Puts what the turn has sent on its way. */
         void flush() {
-            if (count == 0) {
+            if (ends.isEmpty()) {
                 return;
             }
-            int size = ends[count - 1];
-            Batch batch = new Batch(Arrays.copyOf(turn, size), Arrays.copyOf(ends, count));
-            count = 0;
+            int size = turn.size();
+            Batch batch = new Batch(turn.toByteArray(), List.copyOf(ends));
+            turn.reset();
+            ends.clear();
             CRC32C checksum = new CRC32C();
             checksum.update(batch.bytes);
             world.trace(checksum.getValue());
-            network.sent(batch.ends.length, size);
+            network.sent(batch.ends.size(), size);
             if (broken) {
                 return;
             }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -76,11 +77,7 @@ public final class SimulatedTransport implements Transport, Links {
     }
 
     TransportListener listener() {
-        TransportListener told = listener;
-        if (told == null) {
-            throw new IllegalStateException("a transport that was not started: " + this);
-        }
-        return told;
+        return Objects.requireNonNull(listener, () -> "a transport that was not started: " + this);
     }
 
     SimulatedLoop loop() {

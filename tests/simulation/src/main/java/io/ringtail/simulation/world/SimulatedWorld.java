@@ -22,21 +22,8 @@ public final class SimulatedWorld {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** Something that will happen. */
-    private static final class Event implements Comparable<Event> {
-        private long atNanos;
-        private final long sequence;
-        private final @Nullable SimulatedLoop loop;
-        private final boolean onAnotherThread;
-        private final Runnable task;
-
-        private Event(long atNanos, long sequence, @Nullable SimulatedLoop loop, boolean onAnotherThread, Runnable task) {
-            this.atNanos = atNanos;
-            this.sequence = sequence;
-            this.loop = loop;
-            this.onAnotherThread = onAnotherThread;
-            this.task = task;
-        }
-
+    private record Event(long atNanos, long sequence, @Nullable SimulatedLoop loop, boolean onAnotherThread, Runnable task)
+            implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
             int order = Long.compare(atNanos, other.atNanos);
@@ -142,13 +129,8 @@ public final class SimulatedWorld {
 
     /** Runs everything up to and including {@code untilNanos}, and leaves the clock there. */
     public void runUntil(long untilNanos) {
-        while (true) {
-            Event event = events.peek();
-            if (event == null || event.atNanos > untilNanos) {
-                break;
-            }
-            events.poll();
-            run(event);
+        while (events.peek() instanceof Event next && next.atNanos <= untilNanos) {
+            run(events.remove());
         }
         nowNanos = Math.max(nowNanos, untilNanos);
     }
@@ -166,8 +148,7 @@ public final class SimulatedWorld {
         }
         long wakes = event.onAnotherThread ? loop.machine().pausedUntilNanos() : loop.freeAtNanos();
         if (wakes > nowNanos) {
-            event.atNanos = wakes;
-            events.add(event);
+            events.add(new Event(wakes, event.sequence, loop, event.onAnotherThread, event.task));
             return;
         }
         note(event);
