@@ -191,7 +191,6 @@ final class SimulatedCluster {
         return new NodeFactory.Setup(
                 machine,
                 contacts.get(machine.index()),
-                world.machines().size(),
                 dataLoops,
                 keyspaces,
                 (epoch, fingerprint) -> adopted(machine, epoch, fingerprint),

@@ -71,9 +71,7 @@ public interface SimulatedNode {
     String topologyFingerprint();
 
     /** Whether it may have forgotten writes, and has not caught up yet. */
-    default boolean hasAmnesia() {
-        return false;
-    }
+    boolean hasAmnesia();
 
     /** Hints it keeps for others. */
     long hintCount();

@@ -83,15 +83,13 @@ public final class SimulationCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private final Supplier<NodeFactory> factories;
-    private final @Nullable RunSeries oldRuns;
+    private final RunSeries oldRuns;
 
-    /** @param factories makes what makes the nodes of one run */
-    public SimulationCommand(Supplier<NodeFactory> factories) {
-        this(factories, null);
-    }
-
-    /** @param oldRuns those of {@code --old}; null refuses that option */
-    public SimulationCommand(Supplier<NodeFactory> factories, @Nullable RunSeries oldRuns) {
+    /**
+     * @param factories makes what makes the nodes of one run
+     * @param oldRuns those of {@code --old}
+     */
+    public SimulationCommand(Supplier<NodeFactory> factories, RunSeries oldRuns) {
         this.factories = factories;
         this.oldRuns = oldRuns;
     }
@@ -102,8 +100,8 @@ public final class SimulationCommand implements Callable<Integer> {
                     ? Simulation.runStrict(next, options, factories.get())
                     : new Simulation(next, options, factories.get()).run();
         }
-        if (strict || oldRuns == null) {
-            throw new ParameterException(spec.commandLine(), strict ? "--old excludes --strict" : "no old runs here");
+        if (strict) {
+            throw new ParameterException(spec.commandLine(), "--old excludes --strict");
         }
         return oldRuns;
     }

@@ -6,6 +6,7 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.simulation.Fault.Kind;
 import io.ringtail.simulation.check.Operation;
 import io.ringtail.simulation.node.RunningNodeFactory;
+import io.ringtail.simulation.old.OldRuns;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.EnumSet;
@@ -60,7 +61,7 @@ class SimulationTest {
     @Test
     void theCommandSaysHowItWent() {
         StringWriter output = new StringWriter();
-        int code = new CommandLine(new SimulationCommand(RunningNodeFactory::new))
+        int code = new CommandLine(new SimulationCommand(RunningNodeFactory::new, new OldRuns()))
                 .setOut(new PrintWriter(output))
                 .execute("--seed", "21", "--seeds", "2", "--nodes", "3");
         assertThat(code).as(output.toString()).isZero();
@@ -74,14 +75,13 @@ class SimulationTest {
                 .create(new NodeFactory.Setup(
                         setup.machine(),
                         setup.contacts(),
-                        setup.clusterSize(),
                         setup.dataLoops(),
                         setup.keyspaces(),
                         setup.topologies(),
                         setup.mending(),
                         Set.of(Flaw.MERGE_BY_ARRIVAL),
                         setup.program()));
-        int code = new CommandLine(new SimulationCommand(() -> flawed))
+        int code = new CommandLine(new SimulationCommand(() -> flawed, new OldRuns()))
                 .setOut(new PrintWriter(output))
                 .execute("--seed", "21", "--minutes", "0.5", "--nodes", "4");
         assertThat(code).isEqualTo(1);

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Simulated nodes, to which a test does one thing after the other. They keep hints, and never compare their data.
  */
 final class Stage implements AutoCloseable {
-
     private static final long MILLI = 1_000_000;
 
     private final SimulatedWorld world = new SimulatedWorld(1);
@@ -180,7 +179,7 @@ final class Stage implements AutoCloseable {
     }
 
     void holdUpComparisons(boolean isSo) {
-        world.network().lose(type -> isSo && type == MessageType.COMPARE.code());
+        world.network().lose((_, _, type) -> isSo && type == MessageType.COMPARE.code());
     }
 
     /** Starts the node again, with the newest program. */
@@ -205,13 +204,13 @@ final class Stage implements AutoCloseable {
     }
 
     void holdUpElections(boolean isSo) {
-        world.network().lose(type -> isSo && type == MessageType.ELECT.code());
+        world.network().lose((_, _, type) -> isSo && type == MessageType.ELECT.code());
     }
 
     /** Of the next messages with proposals, the one with this index is lost. */
     void loseProposal(int index) {
         int[] count = {0};
-        world.network().lose(type -> type == MessageType.PROPOSE.code() && count[0]++ == index);
+        world.network().lose((_, _, type) -> type == MessageType.PROPOSE.code() && count[0]++ == index);
     }
 
     /** Decides about each request as it arrives. */
@@ -232,7 +231,7 @@ final class Stage implements AutoCloseable {
     /** Only so many more requests of elections arrive. */
     void breakOffElections(int requests) {
         int[] left = {requests};
-        world.network().lose(type -> type == MessageType.ELECT.code() && left[0]-- <= 0);
+        world.network().lose((_, _, type) -> type == MessageType.ELECT.code() && left[0]-- <= 0);
     }
 
     /** Each status arrives once more within two seconds, as one from a connection that has been replaced. */

@@ -73,7 +73,7 @@ public final class RestoredNode implements AutoCloseable {
         }
         node = new RunningNodeFactory()
                 .create(new NodeFactory.Setup(
-                        machine, List.of(), 1, 1, keyspaces, (_, _) -> {}, Mending.HINTS, Set.of(), Program.DURABLE));
+                        machine, List.of(), 1, keyspaces, (_, _) -> {}, Mending.HINTS, Set.of(), Program.DURABLE));
         network = new ToolNetwork(world, _ -> node);
         node.start();
         for (int step = 0; step < START_STEPS_MAX && !node.isReady(); step++) {
@@ -93,11 +93,6 @@ public final class RestoredNode implements AutoCloseable {
     /** The time by which keys expire here. It goes on only while a command has to wait. */
     public long nowMillis() {
         return machine.clock().millis();
-    }
-
-    /** For a look at the records. */
-    public SimulatedNode node() {
-        return node;
     }
 
     @Override

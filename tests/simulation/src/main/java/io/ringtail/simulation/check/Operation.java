@@ -195,11 +195,6 @@ public final class Operation {
         return outcome;
     }
 
-    /** Whether it was to take away, or to end, what was not there: nothing has gone wrong, and nothing has happened. */
-    public boolean hadNothingToRemove() {
-        return outcome == Outcome.REFUSED && request.removesOrEnds();
-    }
-
     public boolean isOk() {
         return outcome == Outcome.OK;
     }

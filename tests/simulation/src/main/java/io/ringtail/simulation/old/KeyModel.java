@@ -52,19 +52,16 @@ record KeyModel(Map<String, ModelValue> values) {
                 .anyMatch(millis -> millis >= fromMillis && millis <= throughMillis);
     }
 
-    /** The reads that show all of some keys at a time. */
-    List<Probe> probes(List<String> keys, long nowMillis) {
-        List<Probe> probes = new ArrayList<>();
-        for (String key : keys) {
-            ModelValue value = get(key, nowMillis);
-            long endMillis = value == null ? -2 : value.endMillis() == 0 ? -1 : value.endMillis();
-            probes.addAll(lastType(key).probes(key, value == null ? List.of() : value.items()));
-            if (value == null) {
-                probes.addAll(List.of(Probe.of("LLEN " + key, "0"), Probe.of("ZCARD " + key, "0")));
-            }
-            probes.add(Probe.of("TYPE " + key, value == null ? "none" : value.type().title));
-            probes.add(Probe.of("PEXPIRETIME " + key, Long.toString(endMillis)));
+    /** The reads that show all of a key at a time. */
+    List<Probe> probes(String key, long nowMillis) {
+        ModelValue value = get(key, nowMillis);
+        long endMillis = value == null ? -2 : value.endMillis() == 0 ? -1 : value.endMillis();
+        List<Probe> probes = new ArrayList<>(lastType(key).probes(key, value == null ? List.of() : value.items()));
+        if (value == null) {
+            probes.addAll(List.of(Probe.of("LLEN " + key, "0"), Probe.of("ZCARD " + key, "0")));
         }
+        probes.add(Probe.of("TYPE " + key, value == null ? "none" : value.type().title));
+        probes.add(Probe.of("PEXPIRETIME " + key, Long.toString(endMillis)));
         return probes;
     }
 }

@@ -129,9 +129,8 @@ final class ModelClient {
         String trouble = "";
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             long nowMillis = cluster.nowMillis();
-            List<List<Probe>> probes = open.stream()
-                    .map(key -> expected.probes(List.of(key), nowMillis))
-                    .toList();
+            List<List<Probe>> probes =
+                    open.stream().map(key -> expected.probes(key, nowMillis)).toList();
             List<String> commands =
                     probes.stream().flatMap(List::stream).map(Probe::command).toList();
             Iterator<Reply> replies =

@@ -83,7 +83,7 @@ final class PastModels {
     /** Reads a key again if it has expired meanwhile. */
     private static Optional<String> mistakeIn(RestoredNode restored, KeyModel model, String key) {
         long nowMillis = restored.nowMillis();
-        Optional<String> mistake = model.probes(List.of(key), nowMillis).stream()
+        Optional<String> mistake = model.probes(key, nowMillis).stream()
                 .flatMap(probe -> probe.mistakeIn(restored.ask(Requester.words(probe.command()))).stream())
                 .findFirst();
         boolean hasExpired = model.expiresBetween(List.of(key), nowMillis + 1, restored.nowMillis());

@@ -189,11 +189,6 @@ public final class SimulatedNetwork {
         this.mayBeDuplicated = mayBeDuplicated;
     }
 
-    /** Has all requests of some types be lost from now on, by their first byte. */
-    public void lose(IntPredicate ofType) {
-        lose((from, to, type) -> ofType.test(type));
-    }
-
     /** Decides about each request as it arrives. */
     public interface Loss {
         boolean takes(SimulatedMachine from, SimulatedMachine to, int type);

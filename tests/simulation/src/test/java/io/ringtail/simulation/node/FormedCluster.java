@@ -60,16 +60,16 @@ final class FormedCluster implements AutoCloseable {
         this.flaws = flaws;
         this.keyspaces = keyspaces;
         for (int i = 0; i < count; i++) {
-            world.afterMillis(i * APART_MILLIS, make(count, 0)::start);
+            world.afterMillis(i * APART_MILLIS, make(0)::start);
         }
         runFor(FORMING_SECONDS);
         assertThat(nodes).as("seed %d", seed).allMatch(SimulatedNode::isReady);
     }
 
-    private SimulatedNode make(int of, long clockAheadMillis) {
+    private SimulatedNode make(long clockAheadMillis) {
         List<String> contacts = nodes.isEmpty() ? List.of() : List.of(world.machines().getFirst().host());
         setups.add(new NodeFactory.Setup(
-                world.addMachine(clockAheadMillis, 0), contacts, of, 1, keyspaces, (epoch, fingerprint) -> {},
+                world.addMachine(clockAheadMillis, 0), contacts, 1, keyspaces, (epoch, fingerprint) -> {},
                 mending, flaws, program));
         nodes.add(new RunningNodeFactory().create(setups.getLast()));
         return nodes.getLast();
@@ -82,7 +82,7 @@ final class FormedCluster implements AutoCloseable {
 
     /** Starts one more, whose clock is wrong. */
     void add(long clockAheadMillis) {
-        make(nodes.size() + 1, clockAheadMillis).start();
+        make(clockAheadMillis).start();
     }
 
     /** From now on time passes only until the answers have come, and not for three seconds. */

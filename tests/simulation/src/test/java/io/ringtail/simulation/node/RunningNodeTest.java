@@ -16,6 +16,7 @@ import io.ringtail.simulation.SimulatedNode;
 import io.ringtail.simulation.Simulation;
 import io.ringtail.simulation.SimulationOptions;
 import io.ringtail.simulation.SimulationResult;
+import io.ringtail.simulation.check.Operation;
 import io.ringtail.simulation.check.Violation;
 import io.ringtail.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -45,8 +46,13 @@ class RunningNodeTest {
             assertThat(result.isGood()).as(result.report()).isTrue();
             assertThat(result.history().operations())
                     .as("seed %d", seed)
-                    .allMatch(operation -> operation.isOk() || operation.hadNothingToRemove());
+                    .allMatch(operation -> operation.isOk() || hadNothingToRemove(operation));
         }
+    }
+
+    /** Whether it was to take away, or to end, what was not there: nothing has gone wrong, and nothing has happened. */
+    private static boolean hadNothingToRemove(Operation operation) {
+        return operation.outcome() == Operation.Outcome.REFUSED && operation.request().removesOrEnds();
     }
 
     /**
@@ -63,7 +69,7 @@ class RunningNodeTest {
                 List<String> contacts = i == 0 ? List.of() : List.of(world.machines().getFirst().host());
                 nodes.add(new RunningNodeFactory()
                         .create(new NodeFactory.Setup(
-                                world.addMachine(0, 0), contacts, 3, 1, List.of(Keyspace.DEFAULT),
+                                world.addMachine(0, 0), contacts, 1, List.of(Keyspace.DEFAULT),
                                 (epoch, fingerprint) -> {}, Mending.HINTS, Set.of(), Program.DURABLE)));
             }
             SimulatedNode first = nodes.getFirst();
