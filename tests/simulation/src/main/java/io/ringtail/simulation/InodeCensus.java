@@ -63,7 +63,7 @@ final class InodeCensus {
         }
         for (Merged each : merged.values()) {
             nodes.stream()
-                    .mapToLong(node -> node.clearedThroughHlc(each.key.database()))
+                    .mapToLong(node -> node.store().floor(each.key.database()))
                     .filter(hlc -> hlc != 0)
                     .forEach(each.record::forgetThrough);
         }

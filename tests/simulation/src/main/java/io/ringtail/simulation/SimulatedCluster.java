@@ -404,7 +404,7 @@ final class SimulatedCluster {
     }
 
     private boolean isAnyoneForgetful() {
-        forgetful.removeIf(index -> machine(index).isOn() && !nodes.get(index).hasAmnesia());
+        forgetful.removeIf(index -> machine(index).isOn() && !nodes.get(index).store().mayHaveForgotten());
         return !forgetful.isEmpty();
     }
 

@@ -70,9 +70,6 @@ public interface SimulatedNode {
     /** Equal for equal topologies only. */
     String topologyFingerprint();
 
-    /** Whether it may have forgotten writes, and has not caught up yet. */
-    boolean hasAmnesia();
-
     /** Hints it keeps for others. */
     long hintCount();
 
@@ -101,14 +98,6 @@ public interface SimulatedNode {
     Map<String, Held> contents();
 
     /**
-     * Whether replicas that have settled through a time are past what a record of this kind could hide, so that some
-     * may have it and some not.
-     *
-     * @param header of a member of a set, what is held of the set's key where it is held; null when nothing is
-     */
-    boolean forgets(long settledHlc, String key, Held held, @Nullable Held header);
-
-    /**
      * The hybrid time up to which all replicas of a key are past whatever could be hidden, as far as this node knows; 0
      * for never.
      */
@@ -116,15 +105,13 @@ public interface SimulatedNode {
 
     /**
      * What a record says beyond that time, and beyond what its set's header has made void. The rest may be gone at one
-     * replica, where it was in a file of its own, and not yet at another.
+     * replica, where it was in a file of its own, and not yet at another. Null if replicas that have settled through
+     * that time are past what a record of this kind could hide, so that some may have it and some not.
      *
      * @param throughHlc the latest {@link #settledThroughHlc} of any node
-     * @param header as {@link #forgets} has it
+     * @param header of a member of a set, what is held of the set's key where it is held; null when nothing is
      */
-    Held beyond(long throughHlc, Held held, @Nullable Held header);
-
-    /** The hybrid time up to which everything in a database was cleared here; 0 for never. */
-    long clearedThroughHlc(int database);
+    @Nullable Held beyond(long throughHlc, String key, Held held, @Nullable Held header);
 
     /** Shows the record of each key in its store, hidden ones too, and no elements. Both are valid during the call. */
     void forEachKey(BiConsumer<Key, Record> visitor);

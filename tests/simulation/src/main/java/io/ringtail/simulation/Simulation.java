@@ -542,7 +542,7 @@ public final class Simulation {
      */
     private Map<String, Held> contents(SimulatedNode node) {
         Map<String, Held> contents = new TreeMap<>();
-        long clearedHlc = node.clearedThroughHlc(0);
+        long clearedHlc = node.store().floor(0);
         Version cleared = clearedHlc == 0 ? null : new Version(clearedHlc, ReplicaData.FLOOR_ACTOR);
         if (cleared != null) {
             workload.keys().forEach(key -> contents.put(key, Held.NOTHING.above(cleared)));
@@ -550,10 +550,8 @@ public final class Simulation {
         Map<String, Held> held = node.contents();
         held.forEach((key, ofKey) -> {
             Held header = Held.isMember(key) ? held.get(Held.keyOf(key)) : null;
-            long settledHlc = settledThroughHlc(key);
-            if (!node.forgets(settledHlc, key, ofKey, header)) {
+            if (node.beyond(settledThroughHlc(key), key, ofKey, header) instanceof Held left) {
                 String value = ofKey.value();
-                Held left = node.beyond(settledHlc, ofKey, header);
                 contents.put(key, left.withValue(value == null ? null : Workload.unpadded(value)).above(cleared));
             }
         });

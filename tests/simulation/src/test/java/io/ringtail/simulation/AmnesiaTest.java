@@ -76,10 +76,10 @@ class AmnesiaTest {
             stage.pass(3000);
             assertThat(stage.insist(B, "INCR k")).isEqualTo("2");
             assertThat(stage.walk(C)).containsExactly("k");
-            assertThat(stage.node(C).hasAmnesia()).isTrue();
+            assertThat(stage.node(C).store().mayHaveForgotten()).isTrue();
             stage.holdUpComparisons(false);
             stage.pass(15_000);
-            assertThat(List.of(A, B, C)).noneMatch(node -> stage.node(node).hasAmnesia());
+            assertThat(List.of(A, B, C)).noneMatch(node -> stage.node(node).store().mayHaveForgotten());
         }
     }
 
@@ -148,7 +148,7 @@ class AmnesiaTest {
             stage.pass(10_000);
 
             assertThat(stage.insist(A, "FLUSHDB")).isEqualTo("OK");
-            assertThat(stage.node(B).hasAmnesia()).isTrue();
+            assertThat(stage.node(B).store().mayHaveForgotten()).isTrue();
         }
     }
 }

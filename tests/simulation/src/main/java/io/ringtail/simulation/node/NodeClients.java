@@ -200,10 +200,6 @@ final class NodeClients {
         clients.durable(position);
     }
 
-    void hintsDurable(long position) {
-        data().hintsDurable(position);
-    }
-
     void close() {
         boolean ignored = workerThreads.stop();
         clients.close();

@@ -84,6 +84,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -166,12 +167,7 @@ final class RunningNode implements SimulatedNode {
         if (setup.flaws().contains(Flaw.START_WITHOUT_LISTING)) {
             UnlistedStart.plant(machine.disk(), DIRECTORY);
         }
-        store = Store.openToServe(options, new StoreListener() {
-            @Override
-            public void durable(long position) {
-                loops.forEach(loop -> loop.loop().execute(() -> loop.durable(position)));
-            }
-        });
+        store = Store.openToServe(options, tellingLoops(NodeClients::durable));
         hints = openHints(options);
         reader = store.session();
         controlTransport = machine.world().network().open(controlLoop, 0, store.nodeId(), new NodeDialect(this::node));
@@ -260,16 +256,21 @@ final class RunningNode implements SimulatedNode {
 
     private HintStore openHints(StoreOptions options) throws IOException {
         try {
-            return HintStore.open(options, setup.mending().hints() ? HINTS : NO_HINTS, new StoreListener() {
-                @Override
-                public void durable(long position) {
-                    loops.forEach(loop -> loop.loop().execute(() -> loop.hintsDurable(position)));
-                }
-            });
+            StoreListener listener = tellingLoops((loop, position) -> loop.data().hintsDurable(position));
+            return HintStore.open(options, setup.mending().hints() ? HINTS : NO_HINTS, listener);
         } catch (IOException e) {
             store.abandon();
             throw e;
         }
+    }
+
+    private StoreListener tellingLoops(ObjLongConsumer<NodeClients> ofDurable) {
+        return new StoreListener() {
+            @Override
+            public void durable(long position) {
+                loops.forEach(loop -> loop.loop().execute(() -> ofDurable.accept(loop, position)));
+            }
+        };
     }
 
     /** The control loop's links and the data loop's are to the same members. */
@@ -467,12 +468,8 @@ final class RunningNode implements SimulatedNode {
         Ring ring = node.ring();
         Keyspace keyspace = ring.keyspace(key, 0, key.length);
         ReplicaSet set = ring.replicas(keyspace, new Key().set(0, key).token());
-        int[] preference = set.preference();
-        List<Long> replicas = new ArrayList<>();
-        for (int i = 0; i < set.count(); i++) {
-            replicas.add(ring.topology().members().get(preference[i]).id());
-        }
-        return replicas;
+        List<Member> members = ring.topology().members();
+        return Arrays.stream(set.preference(), 0, set.count()).mapToObj(index -> members.get(index).id()).toList();
     }
 
     @Override
@@ -531,16 +528,6 @@ final class RunningNode implements SimulatedNode {
     }
 
     @Override
-    public boolean hasAmnesia() {
-        return store.mayHaveForgotten();
-    }
-
-    @Override
-    public long clearedThroughHlc(int database) {
-        return reader.floor(database);
-    }
-
-    @Override
     public void forEachKey(BiConsumer<Key, Record> visitor) {
         try (RecordCursor cursor = reader.scan(0, -1)) {
             while (cursor.next()) {
@@ -562,24 +549,20 @@ final class RunningNode implements SimulatedNode {
     }
 
     @Override
-    public boolean forgets(long settledHlc, String key, Held held, @Nullable Held header) {
+    public @Nullable Held beyond(long throughHlc, String key, Held held, @Nullable Held header) {
         SettledTimes times = node.settledTimes();
         Record record = HeldRecords.record(held);
         long through = Held.isMember(key) && held.causal() != null
                 ? times.forgottenThrough(HeldRecords.record(header), record)
                 : times.forgottenThrough(record);
-        return !record.isEmpty() && Long.compareUnsigned(through, settledHlc) <= 0;
+        boolean isForgotten = !record.isEmpty() && Long.compareUnsigned(through, throughHlc) <= 0;
+        return isForgotten ? null : HeldRecords.beyond(throughHlc, held, header);
     }
 
     @Override
     public long settledThroughHlc(String key) {
         long token = new Key().set(0, Held.keyOf(key).getBytes(StandardCharsets.UTF_8)).token();
         return node.settledTimes().byPartition().latestSettled(token, token);
-    }
-
-    @Override
-    public Held beyond(long throughHlc, Held held, @Nullable Held header) {
-        return HeldRecords.beyond(throughHlc, held, header);
     }
 
     @Override

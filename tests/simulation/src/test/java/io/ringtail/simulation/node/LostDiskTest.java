@@ -60,7 +60,7 @@ class LostDiskTest {
             cluster.comeBack(2, before);
             assertThat(cluster.nodes.get(2).contents()).hasSize(KEYS);
             cluster.runFor(10);
-            boolean came = cluster.nodes.get(2).clearedThroughHlc(0) == cluster.nodes.getFirst().clearedThroughHlc(0);
+            boolean came = cluster.nodes.get(2).store().floor(0) == cluster.nodes.getFirst().store().floor(0);
             if (came) {
                 assertThat(cluster.nodes.get(2).contents()).isEmpty();
             }
