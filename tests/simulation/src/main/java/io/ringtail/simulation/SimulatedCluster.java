@@ -3,7 +3,8 @@ package io.ringtail.simulation;
 import io.ringtail.cluster.clock.AgreedClock;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.io.DiskFullException;
-import io.ringtail.simulation.check.RingAgreement;
+import io.ringtail.simulation.check.RingAgreement.Adoption;
+import io.ringtail.simulation.world.SimulatedClock;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedNetwork;
 import io.ringtail.simulation.world.SimulatedWorld;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +54,7 @@ final class SimulatedCluster {
     private final List<List<String>> contacts = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<Runnable> crashListeners = new ArrayList<>();
-    private final List<RingAgreement.Adoption> adoptions = new ArrayList<>();
+    private final List<Adoption> adoptions = new ArrayList<>();
     private boolean started;
     private long skewMaxMillis;
     /** Those that were told to go: when they are no members any more, nothing is expected of them. */
@@ -193,7 +195,8 @@ final class SimulatedCluster {
                 contacts.get(machine.index()),
                 dataLoops,
                 keyspaces,
-                (epoch, fingerprint) -> adopted(machine, epoch, fingerprint),
+                (epoch, fingerprint) ->
+                        adoptions.add(new Adoption(machine.index(), machine.life(), epoch, fingerprint)),
                 mending,
                 options.flaws(),
                 deployment.programOf(machine.index()));
@@ -264,35 +267,26 @@ final class SimulatedCluster {
 
     /** No node goes by an earlier time than this now. */
     long lowestWallMillis() {
-        long lowest = Long.MAX_VALUE;
-        for (SimulatedMachine machine : world.machines()) {
-            lowest = Math.min(lowest, machine.clock().lowestMillis());
-        }
-        return lowest - agreementErrorMillis();
+        return clocks().mapToLong(SimulatedClock::lowestMillis).min().orElseThrow() - agreementErrorMillis();
+    }
+
+    private Stream<SimulatedClock> clocks() {
+        return world.machines().stream().map(SimulatedMachine::clock);
     }
 
     /** A node that goes by another's clock knows it only roughly. */
     private long agreementErrorMillis() {
-        boolean mayFollow = world.machines().stream().anyMatch(machine -> machine.clock().wasEverWrong());
-        return mayFollow ? AgreedClock.TOLERANCE_MILLIS : 0;
+        return clocks().anyMatch(SimulatedClock::wasEverWrong) ? AgreedClock.TOLERANCE_MILLIS : 0;
     }
 
     /** No node has gone by a later time than this. */
     long highestWallMillis() {
-        long highest = 0;
-        for (SimulatedMachine machine : world.machines()) {
-            highest = Math.max(highest, machine.clock().highestMillis());
-        }
-        return highest + agreementErrorMillis();
+        return clocks().mapToLong(SimulatedClock::highestMillis).max().orElseThrow() + agreementErrorMillis();
     }
 
     /** Has {@code listener} told that some node has died, which {@link #node} then shows. */
     void onCrash(Runnable listener) {
         crashListeners.add(listener);
-    }
-
-    private void adopted(SimulatedMachine machine, long epoch, String fingerprint) {
-        adoptions.add(new RingAgreement.Adoption(machine.index(), machine.life(), epoch, fingerprint));
     }
 
     /** Looks at the topology of every node, now and then: whether it is what the node has said it is. */
@@ -301,12 +295,12 @@ final class SimulatedCluster {
     }
 
     /** Every topology that a node has taken, in the order in which they did. */
-    List<RingAgreement.Adoption> adoptions() {
+    List<Adoption> adoptions() {
         return adoptions;
     }
 
-    RingAgreement.Adoption adoption(int index, SimulatedNode node) {
-        return new RingAgreement.Adoption(index, machine(index).life(), node.epoch(), node.topologyFingerprint());
+    Adoption adoption(int index, SimulatedNode node) {
+        return new Adoption(index, machine(index).life(), node.epoch(), node.topologyFingerprint());
     }
 
     // ---- bad luck

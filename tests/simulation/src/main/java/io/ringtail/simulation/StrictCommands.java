@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  * Confined to the world's thread.
  */
 final class StrictCommands implements FamilyCommands {
-
     enum Kind {
         COUNTER, LOCK, QUEUE, SORTED_SET, HASH, ACCOUNTS, RENAMED_SET, RENAMED_LIST;
 
