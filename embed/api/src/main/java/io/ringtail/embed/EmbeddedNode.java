@@ -1,6 +1,7 @@
 package io.ringtail.embed;
 
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.engine.io.Threads;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.Server;
 import io.ringtail.server.command.data.DataCommands;
@@ -90,12 +91,11 @@ final class EmbeddedNode implements HostProcess {
             Running ignored = node.started.get();
             return node;
         } catch (ExecutionException e) {
-            node.awaitEnd();
+            Threads.join(node.thread);
             Throwable cause = e.getCause();
             throw RingtailException.of(cause == null ? e : cause);
         } catch (InterruptedException e) {
-            node.requestStop();
-            node.awaitEnd();
+            node.stopAndAwaitEnd();
             Thread.currentThread().interrupt();
             throw new RingtailException("interrupted while the node was starting", e);
         }
@@ -107,7 +107,7 @@ final class EmbeddedNode implements HostProcess {
 
     /** Its callbacks run on no thread of the node, so they may close it. */
     CompletableFuture<@Nullable Void> stopped() {
-        return stopped.whenCompleteAsync((_, _) -> awaitEnd());
+        return stopped.whenCompleteAsync((_, _) -> Threads.join(thread));
     }
 
     /**
@@ -116,12 +116,16 @@ final class EmbeddedNode implements HostProcess {
      * @throws RingtailException when not all could be written; it is free all the same
      */
     void stop() {
-        requestStop();
-        awaitEnd();
+        stopAndAwaitEnd();
         Throwable wrong = failure.getAndSet(null);
         if (wrong != null) {
             throw RingtailException.of(wrong);
         }
+    }
+
+    private void stopAndAwaitEnd() {
+        requestStop();
+        Threads.join(thread);
     }
 
     private void requestStop() {
@@ -132,22 +136,9 @@ final class EmbeddedNode implements HostProcess {
         }
     }
 
-    private void awaitEnd() {
-        boolean isInterrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private void run() {
-        Thread atExit = new Thread(this::stopAtExit, thread.getName() + "-exit");
+        // Deletes the temporary folder of a node that the program has not closed.
+        Thread atExit = new Thread(this::stopAndAwaitEnd, thread.getName() + "-exit");
         try {
             if (folder.isTemporary()) {
                 Runtime.getRuntime().addShutdownHook(atExit);
@@ -173,12 +164,6 @@ final class EmbeddedNode implements HostProcess {
         }
         boolean ignored =
                 wrong == null ? stopped.complete(null) : stopped.completeExceptionally(RingtailException.of(wrong));
-    }
-
-    /** Deletes the temporary folder of a node that the program has not closed. */
-    private void stopAtExit() {
-        requestStop();
-        awaitEnd();
     }
 
     /**
