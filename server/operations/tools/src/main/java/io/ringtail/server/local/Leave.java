@@ -59,13 +59,9 @@ final class Leave {
      * @throws IOException also when that takes longer; then it goes on all the same
      */
     void await(long timeoutSeconds) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
-        while (isMember()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException("node " + node.number() + " has not left within " + timeoutSeconds
-                        + " s; what it owns is handed over further, and 'remove " + node.number() + "' waits for it again");
-            }
-            Polling.pause();
+        if (!Polling.await(TimeUnit.SECONDS.toMillis(timeoutSeconds), () -> !isMember())) {
+            throw new IOException("node " + node.number() + " has not left within " + timeoutSeconds
+                    + " s; what it owns is handed over further, and 'remove " + node.number() + "' waits for it again");
         }
     }
 

@@ -34,7 +34,6 @@ public final class LocalCluster implements AutoCloseable {
     private final Path directory;
     private final PrintStream out;
     private final ServerJvm jvm;
-    private final FileChannel lockFile;
     private final FileLock lock;
 
     /**
@@ -52,8 +51,7 @@ public final class LocalCluster implements AutoCloseable {
         this.directory = directory.toAbsolutePath().normalize();
         this.out = out;
         Files.createDirectories(this.directory);
-        lockFile = FileChannel.open(this.directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        lock = lockFile.lock();
+        lock = FileChannel.open(this.directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE).lock();
     }
 
     /**
@@ -66,7 +64,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private LocalNode node(ClusterPlan plan, int number) {
-        return new LocalNode(number, plan, directory, jvm);
+        return new LocalNode(number, plan, directory.resolve("node-" + number), jvm);
     }
 
     private Path planFile() {
@@ -179,7 +177,6 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until a node serves and knows as many members as there are nodes. */
     private void awaitMember(LocalNode node, int members) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_TIMEOUT_MILLIS);
-        String last = "nothing";
         while (true) {
             NodeReport report = NodeReport.of(node);
             if (report.state() == NodeProcess.State.DEAD) {
@@ -192,10 +189,9 @@ public final class LocalCluster implements AutoCloseable {
                 throw new IOException("node " + node.number() + " runs, and asks for a password: put that of the user"
                         + " 'default' into REDISCLI_AUTH, and repeat the command");
             }
-            last = report.toString();
             if (System.nanoTime() - deadline > 0) {
                 throw new IOException("node " + node.number() + " is no member yet of a cluster of " + members
-                        + ": " + last + "; the end of " + node.log() + ":\n" + node.lastWords());
+                        + ": " + report + "; the end of " + node.log() + ":\n" + node.lastWords());
             }
             Polling.pause();
         }
@@ -203,10 +199,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until a node can serve every command, or for so long. */
     private static void awaitReady(LocalNode node, long timeoutMillis) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        while (!NodeReport.of(node).isReady() && System.nanoTime() - deadline < 0) {
-            Polling.pause();
-        }
+        boolean ignored = Polling.await(timeoutMillis, () -> NodeReport.of(node).isReady());
     }
 
     /** One line for each node. */
@@ -293,9 +286,6 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void stopAndDelete(LocalNode left) throws IOException {
-        if (left.state() == NodeProcess.State.PAUSED) {
-            left.kill();
-        }
         left.stop();
         plan().without(left.number()).save(planFile());
         left.wipe();
@@ -390,10 +380,6 @@ public final class LocalCluster implements AutoCloseable {
      */
     public void restart(int number, List<String> jvmOptions) throws IOException {
         LocalNode node = node(number);
-        if (node.state() == NodeProcess.State.PAUSED) {
-            // Its clients have given up waiting, so it need not finish what it was doing.
-            node.kill();
-        }
         node.stop();
         node.start(jvmOptions);
         awaitMember(node, 1);
@@ -476,8 +462,6 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (FileChannel closing = lockFile) {
-            lock.release();
-        }
+        lock.channel().close();
     }
 }

@@ -18,27 +18,11 @@ import org.jspecify.annotations.Nullable;
  * {@code pid} and {@code id}, and the process that may run on it. Confined to one thread; several programs at once on
  * one directory are told apart by the server's own lock on its data.
  */
-final class LocalNode {
+record LocalNode(int number, ClusterPlan plan, Path directory, ServerJvm jvm) {
     private static final long STOP_TIMEOUT_MILLIS = 20_000;
     private static final long KILL_TIMEOUT_MILLIS = 10_000;
     private static final int ASK_TIMEOUT_MILLIS = 2_000;
     private static final int LOG_LINES_SHOWN = 5;
-
-    private final int number;
-    private final ClusterPlan plan;
-    private final Path directory;
-    private final ServerJvm jvm;
-
-    LocalNode(int number, ClusterPlan plan, Path clusterDirectory, ServerJvm jvm) {
-        this.jvm = jvm;
-        this.number = number;
-        this.plan = plan;
-        this.directory = clusterDirectory.resolve("node-" + number);
-    }
-
-    int number() {
-        return number;
-    }
 
     int port() {
         return plan.port(number);
@@ -80,6 +64,10 @@ final class LocalNode {
 
     /** SIGTERM, and SIGKILL when that has not helped in time; returns when the process is gone. */
     void stop() throws IOException {
+        if (state() == NodeProcess.State.PAUSED) {
+            // Its clients have given up waiting, so it need not finish what it was doing.
+            kill();
+        }
         signalStop();
         awaitStop();
     }

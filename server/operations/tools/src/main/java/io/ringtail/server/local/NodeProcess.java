@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A process by its number and the moment it began, which together never come back: what was written to a file yesterday
@@ -82,13 +81,6 @@ record NodeProcess(long pid, long startTicks) {
 
     /** Waits for a state; false when it did not come in time. */
     boolean await(State wanted, long timeoutMillis) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        while (state() != wanted) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            Polling.pause();
-        }
-        return true;
+        return Polling.await(timeoutMillis, () -> state() == wanted);
     }
 }
