@@ -12,7 +12,7 @@ import io.ringtail.engine.commitlog.SyncPolicy;
  */
 public record Program(int protocolVersion, SyncPolicy syncPolicy, boolean hasSearch) {
     /** The newest program, which loses nothing in a power cut. */
-    public static final Program DURABLE = new Program(ProtocolVersion.NEWEST, SyncPolicy.ALWAYS);
+    public static final Program DURABLE = new Program(ProtocolVersion.NEWEST, SyncPolicy.ALWAYS, false);
 
     /** In the smallest lists, positions break all the time. */
     private static final long[] LIST_BYTES = {2 << 10, 8 << 10, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20};
@@ -24,9 +24,5 @@ public record Program(int protocolVersion, SyncPolicy syncPolicy, boolean hasSea
 
     static boolean hasSmallLists(long seed) {
         return listBytes(seed) < LIST_BYTES[LIST_BYTES.length - 1];
-    }
-
-    public Program(int protocolVersion, SyncPolicy syncPolicy) {
-        this(protocolVersion, syncPolicy, false);
     }
 }

@@ -121,7 +121,7 @@ final class SimulatedCluster {
         }
         SimulatedMachine machine = addMachine();
         // Of one or two alone all might have gone by then.
-        contacts.add(world.machines().stream().filter(other -> other != machine).map(SimulatedMachine::host).toList());
+        contacts.add(othersThan(machine).stream().map(SimulatedMachine::host).toList());
         SimulatedNode node = factory.create(setup(machine));
         nodes.add(node);
         node.start();
@@ -246,16 +246,11 @@ final class SimulatedCluster {
 
     /** Whether every node has been started, is on, and serves. */
     boolean isReady() {
-        if (!started) {
-            return false;
-        }
-        for (int i = 0; i < nodes.size(); i++) {
-            SimulatedNode node = node(i);
-            if (!isGone(i) && (node == null || !node.isReady() || !node.isSettled())) {
-                return false;
-            }
-        }
-        return true;
+        return started && IntStream.range(0, nodes.size()).allMatch(index -> isGone(index) || isSettled(index));
+    }
+
+    private boolean isSettled(int index) {
+        return node(index) instanceof SimulatedNode node && node.isReady() && node.isSettled();
     }
 
     /** Whether all nodes that are on, and have not gone, have the same topology. */
@@ -347,13 +342,11 @@ final class SimulatedCluster {
 
     private void flap(SimulatedMachine machine, long slowness, long untilNanos) {
         boolean goesOn = world.nowNanos() < untilNanos;
-        for (SimulatedMachine other : world.machines()) {
-            if (other != machine) {
-                world.network().slow(machine, other, goesOn ? slowness : 0);
-                world.network().slow(other, machine, goesOn ? slowness : 0);
-                if (goesOn && random.nextBoolean()) {
-                    world.network().breakLinks(machine, other);
-                }
+        for (SimulatedMachine other : othersThan(machine)) {
+            world.network().slow(machine, other, goesOn ? slowness : 0);
+            world.network().slow(other, machine, goesOn ? slowness : 0);
+            if (goesOn && random.nextBoolean()) {
+                world.network().breakLinks(machine, other);
             }
         }
         if (goesOn) {
@@ -363,11 +356,11 @@ final class SimulatedCluster {
     }
 
     private void slowSender(SimulatedMachine machine, long nanos) {
-        for (SimulatedMachine other : world.machines()) {
-            if (other != machine) {
-                world.network().slow(machine, other, nanos);
-            }
-        }
+        othersThan(machine).forEach(other -> world.network().slow(machine, other, nanos));
+    }
+
+    private List<SimulatedMachine> othersThan(SimulatedMachine machine) {
+        return world.machines().stream().filter(other -> other != machine).toList();
     }
 
     private void partition(long side, boolean cut) {

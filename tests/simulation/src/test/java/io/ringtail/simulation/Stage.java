@@ -87,7 +87,7 @@ final class Stage implements AutoCloseable {
 
     /** Of all messages between nodes so far. */
     long sentBytes() {
-        return world.network().bytes();
+        return world.network().traffic().bytes();
     }
 
     /** Until all slots are in sync at the nodes that run, and their leaders have learnt that. */

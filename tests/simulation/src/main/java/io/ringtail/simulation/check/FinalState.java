@@ -1,7 +1,9 @@
 package io.ringtail.simulation.check;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,19 +27,10 @@ public record FinalState(
 
     /** What is left of a key when its replicas are merged: what any of them holds of the greatest version. */
     @Nullable Held merged(String key) {
-        Held newest = null;
-        for (int node : replicas.getOrDefault(key, List.of())) {
-            Held held = held(node, key);
-            if (held != null && (newest == null || isNewer(held, newest))) {
-                newest = held;
-            }
-        }
-        return newest;
-    }
-
-    private static boolean isNewer(Held one, Held other) {
-        Version version = one.version();
-        Version otherVersion = other.version();
-        return version != null && (otherVersion == null || otherVersion.isOlderThan(version));
+        return replicas.getOrDefault(key, List.of()).stream()
+                .map(node -> held(node, key))
+                .filter(Objects::nonNull)
+                .max(Comparator.comparing(held -> Objects.requireNonNullElse(held.version(), Version.NONE)))
+                .orElse(null);
     }
 }

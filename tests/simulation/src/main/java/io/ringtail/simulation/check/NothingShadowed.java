@@ -21,16 +21,12 @@ public final class NothingShadowed {
 
     private static @Nullable Violation byVersions(KeyHistory key) {
         for (Operation earlier : key.acknowledged()) {
-            Version version = earlier.version();
-            if (version == null) {
-                continue;
-            }
             for (Operation later : key.acknowledged()) {
-                Version laterVersion = later.version();
-                if (laterVersion != null
+                if (earlier.version() != null
+                        && later.version() != null
                         && earlier.precedes(later)
                         && earlier.quorum().meets(later.quorum())
-                        && !version.isOlderThan(laterVersion)) {
+                        && !later.isNewerThan(earlier.version())) {
                     return new Violation(
                             NothingShadowed.class,
                             key.key(),

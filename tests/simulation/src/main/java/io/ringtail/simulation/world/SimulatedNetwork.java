@@ -47,9 +47,10 @@ public final class SimulatedNetwork {
     private double duplicateProbability;
     private IntPredicate mayBeDuplicated = type -> false;
     private Loss loss = (from, to, type) -> false;
-    private long messages;
-    private long batches;
-    private long bytes;
+    private Traffic traffic = new Traffic(0, 0, 0);
+
+    /** @param batches times that messages were put on a link: those of one turn for one peer go together */
+    public record Traffic(long messages, long batches, long bytes) {}
 
     SimulatedNetwork(SimulatedWorld world) {
         this.world = world;
@@ -120,9 +121,7 @@ public final class SimulatedNetwork {
     }
 
     void sent(int messageCount, int byteCount) {
-        messages += messageCount;
-        batches++;
-        bytes += byteCount;
+        traffic = new Traffic(traffic.messages + messageCount, traffic.batches + 1, traffic.bytes + byteCount);
     }
 
     /** Whether a request of that type is to arrive once more. */
@@ -130,17 +129,8 @@ public final class SimulatedNetwork {
         return duplicateProbability > 0 && mayBeDuplicated.test(type) && random.nextDouble() < duplicateProbability;
     }
 
-    public long messages() {
-        return messages;
-    }
-
-    /** Times that messages were put on a link: those of one turn for one peer go together. */
-    public long batches() {
-        return batches;
-    }
-
-    public long bytes() {
-        return bytes;
+    public Traffic traffic() {
+        return traffic;
     }
 
     // ---- bad luck

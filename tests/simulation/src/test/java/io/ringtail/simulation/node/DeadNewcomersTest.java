@@ -103,7 +103,7 @@ class DeadNewcomersTest {
     @ParameterizedTest
     @ValueSource(ints = {12, 13})
     void aDiskIsLostAtEachMomentOfItsReplacement(int protocolVersion) {
-        form(3, new Program(protocolVersion, SyncPolicy.ALWAYS));
+        form(3, new Program(protocolVersion, SyncPolicy.ALWAYS, false));
         cluster.crash(2);
         for (Predicate<Long> moment : moments()) {
             for (boolean isBackAtOnce : new boolean[] {true, false}) {
@@ -164,7 +164,7 @@ class DeadNewcomersTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSurvivorBecomesAClusterAndTakesInTheEmptyNodesThatWait(boolean hasAmnesia) {
-        form(3, new Program(Program.DURABLE.protocolVersion(), hasAmnesia ? SyncPolicy.EVERYSEC : SyncPolicy.ALWAYS));
+        form(3, new Program(Program.DURABLE.protocolVersion(), hasAmnesia ? SyncPolicy.EVERYSEC : SyncPolicy.ALWAYS, false));
         cluster.runFor(3);
         Topology old = topology();
         List.of(1, 2).forEach(cluster::crash);

@@ -109,12 +109,12 @@ class SimulatedNetworkTest {
     @Test
     void whatOneTurnSendsGoesTogether() {
         link();
-        long batches = world.network().batches();
+        long batches = world.network().traffic().batches();
         a.send(b, "x", "y", "z");
         runMillis(100);
         // One there and one back.
-        assertThat(world.network().batches() - batches).isEqualTo(2);
-        assertThat(world.network().messages()).isEqualTo(6);
+        assertThat(world.network().traffic().batches() - batches).isEqualTo(2);
+        assertThat(world.network().traffic().messages()).isEqualTo(6);
     }
 
     @Test
