@@ -74,17 +74,9 @@ final class SimulatedPlace implements BackupPlace, BackupPlace.Writer {
     public void requireReadable(List<BackupFile> stored) {}
 
     @Override
-    public long idleMillis() {
-        return 0;
-    }
-
-    @Override
     public Access resume() {
         return Access.KEPT;
     }
-
-    @Override
-    public void pause() {}
 
     @Override
     public void save(String name, byte[] description) throws IOException {

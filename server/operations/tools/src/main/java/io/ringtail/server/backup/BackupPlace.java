@@ -100,13 +100,15 @@ public interface BackupPlace extends Closeable {
         void requireReadable(List<BackupFile> files) throws IOException;
 
         /** For how long a follower may put off a description that has nothing new but its last moment. */
-        long idleMillis();
+        default long idleMillis() {
+            return 0;
+        }
 
         /** A follower calls this before each round. After {@link Access#REGAINED} it calls {@link #begin}. */
         Access resume() throws IOException;
 
         /** A follower calls this after each round, and lets others write until the next. */
-        void pause() throws IOException;
+        default void pause() throws IOException {}
 
         /** Makes all stored files durable, and then writes the description. */
         void save(String name, byte[] description) throws IOException;

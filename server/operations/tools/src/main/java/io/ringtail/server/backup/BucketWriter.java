@@ -85,9 +85,6 @@ final class BucketWriter implements BackupPlace.Writer {
     }
 
     @Override
-    public void pause() {}
-
-    @Override
     public long idleMillis() {
         return IDLE_MILLIS;
     }

@@ -107,11 +107,6 @@ final class DirectoryWriter implements BackupPlace.Writer {
         }
     }
 
-    @Override
-    public long idleMillis() {
-        return 0;
-    }
-
     /** {@link #store} has looked at each file. */
     @Override
     public void requireReadable(List<BackupFile> files) {}
