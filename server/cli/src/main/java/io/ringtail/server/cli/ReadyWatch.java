@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The time between a server's first connection and the moment at which it can serve every command: says what it waits
  * for, once that has taken a while, and again when it is something else. Confined to one thread.
+ *
+ * @param awaited null once the server can serve every command
  */
-final class ReadyWatch {
+record ReadyWatch(Supplier<@Nullable String> awaited, LongSupplier nanoTime, Consumer<String> out) {
     /** Nodes that are started together need a moment to find each other, which nobody has to be told of. */
     static final long SILENT_MILLIS = 2_000;
 
@@ -19,20 +21,9 @@ final class ReadyWatch {
 
     private static final long LOOK_MILLIS = 100;
 
-    private final Supplier<@Nullable String> awaited;
-    private final LongSupplier nanoTime;
-    private final Consumer<String> out;
-
     /** Waits, and says whether the server is to stop. */
     interface Stop {
         boolean isAskedWithin(long millis) throws InterruptedException;
-    }
-
-    /** @param awaited null once the server can serve every command */
-    ReadyWatch(Supplier<@Nullable String> awaited, LongSupplier nanoTime, Consumer<String> out) {
-        this.awaited = awaited;
-        this.nanoTime = nanoTime;
-        this.out = out;
     }
 
     /** Returns when the server can serve every command, with true, or is to stop before. */

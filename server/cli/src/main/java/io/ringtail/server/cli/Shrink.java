@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  *
  * <p>Made by {@link NodeTools.ShrinkTool}. Blocks; confined to one thread.
  */
-final class Shrink {
+record Shrink(RemoteServer server, Consumer<String> out) {
     private static final long PAUSE_NANOS = 200_000_000L;
 
     /** A row of {@code RT.NODES}. */
@@ -25,14 +25,6 @@ final class Shrink {
             String host = address.substring(0, address.lastIndexOf(':'));
             return name.equals(address) || name.equals(host) || host.equals("[" + name + "]");
         }
-    }
-
-    private final RemoteServer server;
-    private final Consumer<String> out;
-
-    Shrink(RemoteServer server, Consumer<String> out) {
-        this.server = server;
-        this.out = out;
     }
 
     /** Returns when only the nodes with these names are members. */

@@ -10,15 +10,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Deletes backups, and the files that no other backup needs. It needs no node. Confined to one thread. */
-public final class Pruning {
-    private final BackupPlace place;
-    private final Consumer<String> out;
-
-    public Pruning(BackupPlace place, Consumer<String> out) {
-        this.place = place;
-        this.out = out;
-    }
-
+public record Pruning(BackupPlace place, Consumer<String> out) {
     /** Deletes the backups that a retention does not keep. */
     public void keep(Retention retention) throws IOException {
         // A mistyped place is refused before anything is written there.
