@@ -37,7 +37,7 @@ final class RocksEngine implements Engine {
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteBatch batch = new WriteBatch();
     private final RocksDB database;
-    private byte[] keyOut = new byte[64];
+    private final byte[] keyOut = new byte[Dataset.KEY_BYTES];
     private byte[] valueOut = new byte[1024];
 
     RocksEngine(Path directory, Memory memory) throws IOException {
@@ -88,11 +88,7 @@ final class RocksEngine implements Engine {
     public void scan(Visitor visitor) throws IOException {
         try (RocksIterator iterator = database.newIterator(readOptions)) {
             for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
-                int keySize = iterator.key(keyOut);
-                if (keySize > keyOut.length) {
-                    keyOut = new byte[2 * keySize];
-                    iterator.key(keyOut);
-                }
+                iterator.key(keyOut);
                 int valueSize = iterator.value(valueOut);
                 if (valueSize > valueOut.length) {
                     valueOut = new byte[2 * valueSize];

@@ -1,6 +1,7 @@
 package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.MemoryGroup;
+import io.ringtail.bench.ProcFile;
 import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.ServerUnderTest;
@@ -111,8 +112,8 @@ public final class GrowthCommand extends Subcommand {
             double rate = new Trial(plan, mix, system, errors).load();
             double commands = fillShare
                     * mix.fills().stream().mapToLong(Mix.Operation::count).sum();
-            double writtenEach =
-                    system.sum(PeakUse::writtenBytes) / system.servers().size() / commands;
+            double bytesGivenToDisk = system.sum(server -> ProcFile.number(server.pid(), "io", "write_bytes"));
+            double writtenEach = bytesGivenToDisk / system.servers().size() / commands;
             String[] askSize =
                     mix.operations().getFirst().template().toString().strip().split("\\s+", -1);
             Reply size = first.request(askSize);

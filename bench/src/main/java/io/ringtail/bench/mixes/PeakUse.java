@@ -1,6 +1,5 @@
 package io.ringtail.bench.mixes;
 
-import io.ringtail.bench.ProcFile;
 import io.ringtail.bench.load.ServerUnderTest;
 import java.io.File;
 import java.io.IOException;
@@ -21,11 +20,6 @@ final class PeakUse implements AutoCloseable {
     PeakUse(List<ServerUnderTest> servers) {
         var unused =
                 looker.scheduleWithFixedDelay(() -> servers.forEach(this::look), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /** The bytes that a server's process has given to the disk; NaN where the system does not tell. */
-    static double writtenBytes(ServerUnderTest server) throws IOException {
-        return ProcFile.number(server.pid(), "io", "write_bytes");
     }
 
     private synchronized void look(ServerUnderTest server) {

@@ -24,10 +24,6 @@ final class NettyLoop extends SingleThreadEventLoop {
         throw new IllegalStateException("a simulated loop has no thread");
     }
 
-    SimulatedLoop simulated() {
-        return loop;
-    }
-
     @Override
     protected void run() {
         throw new IllegalStateException("a simulated loop is run by its world");
