@@ -6,6 +6,7 @@ import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.local.Polling;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -33,7 +34,6 @@ import org.HdrHistogram.Histogram;
  * so none of them merges with the next. Confined to one thread.
  */
 final class FollowLag {
-
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -65,11 +65,7 @@ final class FollowLag {
                 () -> "up".equals(Info.of(follower).fields().get("master_link_status")));
     }
 
-    interface Condition {
-        boolean holds() throws IOException;
-    }
-
-    static void await(String what, Condition condition) throws IOException {
+    static void await(String what, Polling.Condition condition) throws IOException {
         for (long startNanos = System.nanoTime(); !condition.holds(); LockSupport.parkNanos(PROBE_NANOS)) {
             if (System.nanoTime() - startNanos > LIMIT_NANOS) {
                 throw new IOException("waited in vain for " + what);

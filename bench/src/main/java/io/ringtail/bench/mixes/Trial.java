@@ -13,6 +13,7 @@ import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.bench.load.Waits;
 import io.ringtail.bench.mixes.Mix.Operation;
 import io.ringtail.bench.mixes.MixClient.Waiting;
+import io.ringtail.server.local.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to one thread, which is the driver's.
  */
 final class Trial {
-    private static final long ELECTION_LIMIT_NANOS = 60_000_000_000L;
-    private static final long ELECTION_CHECK_NANOS = 50_000_000;
+    private static final long ELECTION_LIMIT_MILLIS = 60_000;
     private static final int FILL_CLIENTS = 4;
     private static final int FILL_PIPELINE_MAX = 64;
     private static final int FILL_BATCH_BYTES = 1 << 20;
@@ -243,14 +242,9 @@ final class Trial {
 
     /** A new cluster refuses writes to the partitions that have not elected a leader yet. */
     private void awaitLeaders() throws IOException {
-        long startNanos = System.nanoTime();
-        for (ServerUnderTest server : system.servers()) {
-            while (Info.of(server).lacksLeaders()) {
-                if (System.nanoTime() - startNanos > ELECTION_LIMIT_NANOS) {
-                    throw new IOException("some partitions elect no leader");
-                }
-                LockSupport.parkNanos(ELECTION_CHECK_NANOS);
-            }
+        Polling.Condition haveLeaders = () -> system.ofEach(Info::of).stream().noneMatch(Info::lacksLeaders);
+        if (!Polling.await(ELECTION_LIMIT_MILLIS, haveLeaders)) {
+            throw new IOException("some partitions elect no leader");
         }
     }
 

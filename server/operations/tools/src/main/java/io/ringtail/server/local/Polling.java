@@ -5,17 +5,17 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 
 /** The rhythm in which other processes are looked at. */
-final class Polling {
+public final class Polling {
     private static final long PERIOD_MILLIS = 50;
 
-    interface Condition {
+    public interface Condition {
         boolean holds() throws IOException;
     }
 
     private Polling() {}
 
     /** Waits for a condition; false when it did not come in time. */
-    static boolean await(long timeoutMillis, Condition condition) throws IOException {
+    public static boolean await(long timeoutMillis, Condition condition) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (!condition.holds()) {
             if (System.nanoTime() - deadline > 0) {
