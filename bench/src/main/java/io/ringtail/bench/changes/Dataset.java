@@ -1,20 +1,17 @@
 package io.ringtail.bench.changes;
 
+import io.ringtail.bench.DriverThreads;
 import io.ringtail.bench.Subcommand;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.stream.IntStream;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * So many keys with a value each, all of one size: writing all of them, and reading all of them back.
@@ -75,23 +72,18 @@ record Dataset(int keys, int valueBytes) {
 
     /** Writes or reads all of them through some nodes, a connection to each; how many are missing or wrong. */
     long sendAll(List<Integer> ports, boolean writes) throws IOException {
-        int count = ports.size();
-        List<Callable<Long>> tasks = IntStream.range(0, count)
-                .<Callable<Long>>mapToObj(i -> () -> sendStretch(
-                        ports.get(i), (int) ((long) keys * i / count), (int) ((long) keys * (i + 1) / count), writes))
-                .toList();
-        try (ExecutorService threads = Executors.newFixedThreadPool(count)) {
-            long sum = 0;
-            for (Future<Long> each : threads.invokeAll(tasks)) {
-                sum += each.get();
-            }
-            return sum;
-        } catch (ExecutionException e) {
-            throw new IOException(String.valueOf(e.getCause()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+        List<CompletableFuture<Long>> stretches = new ArrayList<>();
+        for (int i = 0; i < ports.size(); i++) {
+            int port = ports.get(i);
+            int from = (int) ((long) keys * i / ports.size());
+            int to = (int) ((long) keys * (i + 1) / ports.size());
+            stretches.add(DriverThreads.start(() -> sendStretch(port, from, to, writes)));
         }
+        long wrong = 0;
+        for (CompletableFuture<Long> stretch : stretches) {
+            wrong += DriverThreads.result(stretch);
+        }
+        return wrong;
     }
 
     private long sendStretch(int port, int from, int to, boolean writes) throws IOException {

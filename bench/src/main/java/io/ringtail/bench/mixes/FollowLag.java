@@ -1,5 +1,6 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.DriverThreads;
 import io.ringtail.bench.load.Info;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.ServerUnderTest;
@@ -9,7 +10,6 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.local.Polling;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -18,11 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -82,8 +78,7 @@ final class FollowLag {
     Round measure(double rate, double seconds) throws IOException {
         long firstKey = nextKey;
         nextKey += (long) (rate * seconds) + PIPELINE;
-        FutureTask<Double> load = new FutureTask<>(() -> write(source.ports(), rate, seconds, firstKey));
-        Thread.ofPlatform().daemon().start(load);
+        CompletableFuture<Double> load = DriverThreads.start(() -> write(source.ports(), rate, seconds, firstKey));
         Histogram lags = new Histogram(3);
         Map<String, Long> awaited = new LinkedHashMap<>();
         try (BlockingClient writer = new BlockingClient(source.ports()[0], TIMEOUT_MILLIS);
@@ -100,7 +95,7 @@ final class FollowLag {
             }
         }
         return new Round(
-                result(load),
+                DriverThreads.result(load),
                 lags.getValueAtPercentile(50) / 1e6,
                 lags.getValueAtPercentile(99) / 1e6,
                 lags.getMaxValue() / 1e6);
@@ -133,24 +128,22 @@ final class FollowLag {
         double periodNanos = 1e9 * PIPELINE / rate;
         long startNanos = System.nanoTime();
         AtomicLong next = new AtomicLong();
-        List<Future<?>> clients = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
-            for (int i = 0; i < CLIENTS; i++) {
-                int port = ports[i % ports.length];
-                clients.add(threads.submit(() -> {
-                    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                        socket.setSoTimeout(TIMEOUT_MILLIS);
-                        for (long batch; (batch = next.getAndIncrement()) < batches; ) {
-                            LockSupport.parkNanos(startNanos + (long) (batch * periodNanos) - System.nanoTime());
-                            writeBatch(socket, firstKey + batch * PIPELINE);
-                        }
+        List<CompletableFuture<?>> clients = new ArrayList<>();
+        for (int i = 0; i < CLIENTS; i++) {
+            int port = ports[i % ports.length];
+            clients.add(DriverThreads.start(() -> {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    socket.setSoTimeout(TIMEOUT_MILLIS);
+                    for (long batch; (batch = next.getAndIncrement()) < batches; ) {
+                        LockSupport.parkNanos(startNanos + (long) (batch * periodNanos) - System.nanoTime());
+                        writeBatch(socket, firstKey + batch * PIPELINE);
                     }
-                    return null;
-                }));
-            }
+                }
+                return true;
+            }));
         }
-        for (Future<?> client : clients) {
-            var _ = result(client);
+        for (CompletableFuture<?> client : clients) {
+            var _ = DriverThreads.result(client);
         }
         return batches * PIPELINE * 1e9 / (System.nanoTime() - startNanos);
     }
@@ -168,17 +161,6 @@ final class FollowLag {
         String replies = new String(socket.getInputStream().readNBytes(ALL_OK.length()), StandardCharsets.US_ASCII);
         if (!replies.equals(ALL_OK)) {
             throw new IOException("a write is refused: " + replies.replace("+OK\r\n", ""));
-        }
-    }
-
-    static <T> T result(Future<T> task) throws IOException {
-        try {
-            return task.get();
-        } catch (ExecutionException e) {
-            throw new IOException(String.valueOf(e.getCause()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.DriverThreads;
 import io.ringtail.bench.load.Info;
 import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.load.LoadResult;
@@ -24,8 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -104,7 +104,7 @@ final class FollowSoak {
             var _ = follower.request("REPLICAOF", "127.0.0.1", "" + source.port());
         }
         AtomicBoolean isStopped = new AtomicBoolean();
-        FutureTask<Boolean> importing = inBackground(() -> runImport(isStopped));
+        CompletableFuture<Boolean> importing = DriverThreads.start(() -> runImport(isStopped));
         FollowLag.await("all followers", () -> Info.of(source).number("followers") == followers.size());
         for (int i = 0; i < mixes.size(); i++) {
             Mix mix = mixes.get(i);
@@ -127,7 +127,7 @@ final class FollowSoak {
                     compare()));
         }
         isStopped.set(true);
-        if (!FollowLag.result(importing)) {
+        if (!DriverThreads.result(importing)) {
             throw new IOException("the import has left something out");
         }
         long copies =
@@ -139,12 +139,6 @@ final class FollowSoak {
         if (copies != followers.size()) {
             throw new IOException("a follower has needed a second copy");
         }
-    }
-
-    private static <T> FutureTask<T> inBackground(Callable<T> work) {
-        FutureTask<T> task = new FutureTask<>(work);
-        Thread.ofPlatform().daemon().start(task);
-        return task;
     }
 
     private static RemoteServer connect(ServerUnderTest server) throws IOException {
@@ -183,11 +177,11 @@ final class FollowSoak {
         Extent second = new Extent(4, Math.min(4, mix.pipelineMax()), Long.MAX_VALUE, 1);
         long endNanos = System.nanoTime() + (long) (seconds * 1e9);
         long operations = load(mix.operations(), second, draws);
-        FutureTask<Trouble> suffered = inBackground(() -> suffer(trouble));
+        CompletableFuture<Trouble> suffered = DriverThreads.start(() -> suffer(trouble));
         while (!suffered.isDone() || System.nanoTime() - endNanos < 0) {
             operations += load(mix.operations(), second, draws);
         }
-        var _ = FollowLag.result(suffered);
+        var _ = DriverThreads.result(suffered);
         return operations;
     }
 

@@ -1,11 +1,11 @@
 package io.ringtail.bench.mixes;
 
+import io.ringtail.bench.DriverThreads;
 import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.protocol.client.BlockingClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -131,9 +131,7 @@ public final class LargeCommand extends Subcommand {
             }
             system.awaitCompiled();
             AtomicBoolean isOver = new AtomicBoolean();
-            CompletableFuture<Long> longestWait = CompletableFuture.supplyAsync(
-                    () -> longestWaitNanos(other, isOver),
-                    task -> Thread.ofPlatform().name("other-client").start(task));
+            CompletableFuture<Long> longestWait = DriverThreads.start(() -> longestWaitNanos(other, isOver));
             try {
                 long startNanos = System.nanoTime();
                 ask(client, measured.command.apply(count));
@@ -164,17 +162,13 @@ public final class LargeCommand extends Subcommand {
         }
     }
 
-    private static long longestWaitNanos(BlockingClient client, AtomicBoolean isOver) {
+    private static long longestWaitNanos(BlockingClient client, AtomicBoolean isOver) throws IOException {
         long longest = 0;
-        try {
-            for (int turn = 0; turn < 2 || !isOver.get(); turn++) {
-                long startNanos = System.nanoTime();
-                ask(client, turn % 2 == 0 ? "SET other v" : "GET other");
-                longest = Math.max(longest, System.nanoTime() - startNanos);
-                LockSupport.parkNanos(OTHER_PAUSE_NANOS);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (int turn = 0; turn < 2 || !isOver.get(); turn++) {
+            long startNanos = System.nanoTime();
+            ask(client, turn % 2 == 0 ? "SET other v" : "GET other");
+            longest = Math.max(longest, System.nanoTime() - startNanos);
+            LockSupport.parkNanos(OTHER_PAUSE_NANOS);
         }
         return longest;
     }

@@ -1,12 +1,12 @@
 package io.ringtail.bench.scripts;
 
+import io.ringtail.bench.DriverThreads;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.mixes.CommandRows;
 import io.ringtail.protocol.client.BlockingClient;
 import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +50,7 @@ record LongScripts(ServerUnderTest server, double seconds) {
     /** A paced time counts from when the request was due, so a stall counts for each request that it has delayed. */
     private void measure(Row row, BlockingClient other, TextTable table) throws IOException {
         AtomicBoolean isOver = new AtomicBoolean();
-        CompletableFuture<String> firstReply =
-                CompletableFuture.supplyAsync(() -> repeat(row.script, isOver), task -> new Thread(task).start());
+        CompletableFuture<String> firstReply = DriverThreads.start(() -> repeat(row.script, isOver));
         long[] nanos = new long[Math.max(1, (int) (seconds * 1e9 / INTERVAL_NANOS))];
         long[] paced = new long[nanos.length];
         long dueNanos = System.nanoTime();
@@ -72,15 +71,13 @@ record LongScripts(ServerUnderTest server, double seconds) {
         table.row(row.title, millis(nanos, 0.99), millis(paced, 0.99), millis(nanos, 1), firstReply.join());
     }
 
-    private String repeat(String script, AtomicBoolean isOver) {
+    private String repeat(String script, AtomicBoolean isOver) throws IOException {
         try (BlockingClient client = new BlockingClient(server.port(), TIMEOUT_MILLIS)) {
             String first = client.call("EVAL", script, "0") instanceof Reply.Failure error ? error.text() : "a result";
             while (!isOver.get()) {
                 Reply ignored = client.call("EVAL", script, "0");
             }
             return first.substring(0, Math.min(first.length(), SHOWN_CHARS));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.ringtail.bench.search;
 
+import io.ringtail.bench.DriverThreads;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,22 +18,16 @@ public final class RepeatedTask implements Closeable {
         void run() throws IOException;
     }
 
-    private final CompletableFuture<Void> end;
+    private final CompletableFuture<?> end;
     private volatile boolean isStopped;
 
     public RepeatedTask(Step step) {
-        end = CompletableFuture.runAsync(
-                () -> repeat(step), Thread.ofPlatform().name("bench client").daemon()::start);
-    }
-
-    private void repeat(Step step) {
-        try {
+        end = DriverThreads.start(() -> {
             do {
                 step.run();
             } while (!isStopped);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return true;
+        });
     }
 
     /** Lets the calling thread sleep, for no less than that. */
@@ -59,8 +53,8 @@ public final class RepeatedTask implements Closeable {
         try {
             end.join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof UncheckedIOException failure) {
-                throw failure.getCause();
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
             }
             throw e;
         }

@@ -3,6 +3,7 @@ package io.ringtail.bench.types;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ringtail.bench.CpuAffinity;
+import io.ringtail.bench.DriverThreads;
 import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.ServerUnderTest;
@@ -16,7 +17,6 @@ import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,8 +112,7 @@ public final class MigrationBenchCommand extends Subcommand {
     /** Switches over as an operator does: the writer stops when the import is in sync, and then the import. */
     private void importUnderLoad(RemoteServer source, RemoteServer target) throws IOException {
         isLoading = true;
-        CompletableFuture<?> load =
-                CompletableFuture.runAsync(() -> write(source), Thread.ofPlatform().daemon()::start);
+        CompletableFuture<?> load = DriverThreads.start(() -> write(source));
         Progress progress = new Progress(System.err);
         try (Importer importer = new Importer(target, false, progress)) {
             new LiveImport(source.endpoint(), importer, () -> {
@@ -125,17 +124,16 @@ public final class MigrationBenchCommand extends Subcommand {
         boolean ignored = progress.finish();
     }
 
-    private void write(RemoteServer source) {
+    /** Returns the number of rounds. */
+    private int write(RemoteServer source) throws IOException {
         SplittableRandom random = new SplittableRandom(1);
-        try {
-            for (int round = 1; isLoading; round++) {
-                int first = random.nextInt(keys);
-                source.call("EVAL", WRITE, 0, first, Math.min(keys, first + LOAD_KEYS), round);
-                LockSupport.parkNanos(LOAD_PAUSE_NANOS);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        int round = 0;
+        while (isLoading) {
+            int first = random.nextInt(keys);
+            source.call("EVAL", WRITE, 0, first, Math.min(keys, first + LOAD_KEYS), ++round);
+            LockSupport.parkNanos(LOAD_PAUSE_NANOS);
         }
+        return round;
     }
 
     /** In the order of Ringtail, which is the second. A key that it lacks counts, too. */
