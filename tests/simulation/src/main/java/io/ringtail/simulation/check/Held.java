@@ -21,11 +21,7 @@ public record Held(
     private static final char MEMBER = '/';
     /** In hexadecimal, as {@link #causal}. */
     private static final String HEADER_KIND = "03";
-    public static final Held NOTHING = new Held(null, null, 0, null);
-
-    public Held(@Nullable Version version, @Nullable String value, long expireAtMillis, @Nullable Version expiryVersion) {
-        this(version, value, expireAtMillis, expiryVersion, null);
-    }
+    public static final Held NOTHING = new Held(null, null, 0, null, null);
 
     /** The name of what is held of a member of a set. */
     public static String member(String key, String member) {

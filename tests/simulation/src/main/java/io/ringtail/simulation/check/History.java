@@ -46,7 +46,7 @@ public final class History {
             @Nullable Version version,
             String remark,
             long nowNanos) {
-        operation.complete(outcome, result, version, remark, nextPosition++, nowNanos);
+        operation.complete(new Operation.End(outcome, result, version, remark, nextPosition++, nowNanos));
     }
 
     /** With which version each value was written, which the protocol does not tell. No value is written twice. */

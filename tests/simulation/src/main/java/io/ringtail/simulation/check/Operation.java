@@ -71,6 +71,9 @@ public final class Operation {
         }
     }
 
+    /** What the client was told, and at which position and time. Immutable. */
+    record End(Outcome outcome, @Nullable String result, @Nullable Version version, String remark, long at, long nanos) {}
+
     /** The position at which an operation that is not known to have returned does: after all else. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -78,13 +81,8 @@ public final class Operation {
     private final Request request;
     private final long invokedAt;
     private final long invokedNanos;
-    private long returnedAt = NEVER;
-    private long returnedNanos = NEVER;
-    private Outcome outcome = Outcome.UNKNOWN;
-    private @Nullable String result;
+    private End end = new End(Outcome.UNKNOWN, null, null, "", NEVER, NEVER);
     private List<String> siblings = List.of();
-    private @Nullable Version version;
-    private String remark = "";
     private long wallLowMillis;
     private long wallHighMillis = Long.MAX_VALUE;
     private long firstEpoch;
@@ -97,19 +95,11 @@ public final class Operation {
         this.invokedNanos = invokedNanos;
     }
 
-    void complete(
-            Outcome how, @Nullable String seen, @Nullable Version seenVersion, String why, long position, long nanos) {
-        if (returnedNanos != NEVER) {
+    void complete(End how) {
+        if (end.nanos != NEVER) {
             throw new IllegalStateException("completed twice: " + this);
         }
-        outcome = how;
-        result = seen;
-        version = seenVersion;
-        remark = why;
-        returnedNanos = nanos;
-        if (how != Outcome.UNKNOWN) {
-            returnedAt = position;
-        }
+        end = how;
     }
 
     /** What a clearing is to one key. */
@@ -119,11 +109,8 @@ public final class Operation {
                 new Request(request.client, Kind.DELETE, key, null, 0, request.coordinator, quorum, null),
                 invokedAt,
                 invokedNanos);
-        delete.returnedAt = returnedAt;
-        delete.returnedNanos = returnedNanos;
-        delete.outcome = outcome;
-        delete.version = version;
-        delete.remark = remark.isEmpty() ? "clears all" : "clears all, " + remark;
+        String remark = end.remark.isEmpty() ? "clears all" : "clears all, " + end.remark;
+        delete.end = new End(end.outcome, null, end.version, remark, end.at, end.nanos);
         delete.wallLowMillis = wallLowMillis;
         delete.wallHighMillis = wallHighMillis;
         delete.firstEpoch = firstEpoch;
@@ -192,26 +179,26 @@ public final class Operation {
     }
 
     public Outcome outcome() {
-        return outcome;
+        return end.outcome;
     }
 
     public boolean isOk() {
-        return outcome == Outcome.OK;
+        return end.outcome == Outcome.OK;
     }
 
     /** What a read saw, null for nothing; what a counter counted to. */
     public @Nullable String result() {
-        return result;
+        return end.result;
     }
 
     /** The version that was given, or seen; null when that was not told. */
     public @Nullable Version version() {
-        return version;
+        return end.version;
     }
 
     /** Whether both its version and the other are told, and its own is the greater. */
     boolean isNewerThan(@Nullable Version other) {
-        return version != null && other != null && other.isOlderThan(version);
+        return end.version != null && other != null && other.isOlderThan(end.version);
     }
 
     public long invokedAt() {
@@ -220,7 +207,7 @@ public final class Operation {
 
     /** {@link #NEVER} when the outcome is unknown. */
     public long returnedAt() {
-        return returnedAt;
+        return end.outcome == Outcome.UNKNOWN ? NEVER : end.at;
     }
 
     public long wallLowMillis() {
@@ -233,7 +220,7 @@ public final class Operation {
 
     /** Whether it was over when {@code other} began. */
     public boolean precedes(Operation other) {
-        return returnedAt < other.invokedAt;
+        return returnedAt() < other.invokedAt;
     }
 
     @Override
@@ -241,7 +228,7 @@ public final class Operation {
         StringBuilder text = new StringBuilder(120);
         text.append('#').append(id);
         text.append(String.format(Locale.ROOT, " %10.3f ms … ", invokedNanos / 1e6));
-        text.append(returnedNanos == NEVER ? "      never   " : String.format(Locale.ROOT, "%10.3f ms", returnedNanos / 1e6));
+        text.append(end.nanos == NEVER ? "      never   " : String.format(Locale.ROOT, "%10.3f ms", end.nanos / 1e6));
         text.append("  client ").append(request.client).append(" at n").append(request.coordinator).append("  ");
         text.append(request.kind.name().toLowerCase(Locale.ROOT)).append(' ').append(request.key);
         if (request.value != null) {
@@ -250,9 +237,9 @@ public final class Operation {
         if (request.expireAtMillis != 0) {
             text.append(" until ").append(request.expireAtMillis);
         }
-        text.append(" (").append(request.quorum).append(")  ").append(outcome);
-        if (outcome == Outcome.OK && (request.kind == Kind.READ || request.kind == Kind.INCREMENT)) {
-            text.append(' ').append(result == null ? "nothing" : result);
+        text.append(" (").append(request.quorum).append(")  ").append(end.outcome);
+        if (isOk() && (request.kind == Kind.READ || request.kind == Kind.INCREMENT)) {
+            text.append(' ').append(end.result == null ? "nothing" : end.result);
         }
         if (request.seen != null) {
             text.append(" having seen ").append(request.seen);
@@ -260,9 +247,9 @@ public final class Operation {
         if (request.kind == Kind.READ_SIBLINGS || request.kind == Kind.READ_SET || request.kind == Kind.EXPIRE_SIBLINGS) {
             text.append(' ').append(siblings);
         }
-        if (version != null) {
-            text.append(" version ").append(version);
+        if (end.version != null) {
+            text.append(" version ").append(end.version);
         }
-        return remark.isEmpty() ? text.toString() : text.append("  ").append(remark).toString();
+        return end.remark.isEmpty() ? text.toString() : text.append("  ").append(end.remark).toString();
     }
 }

@@ -140,8 +140,8 @@ class OtherCheckersTest {
     void aClearingThatIsHeldAsAFloorIsOneThatIsHeldAsATombstone() {
         Version floor = new Version(10, -1);
         Version later = new Version(11, 1);
-        Held expiryAlone = new Held(null, null, 5_000, later);
-        Held tombstone = new Held(floor, null, 5_000, later);
+        Held expiryAlone = new Held(null, null, 5_000, later, null);
+        Held tombstone = new Held(floor, null, 5_000, later, null);
         story.holds(0, expiryAlone.above(floor)).holds(1, tombstone.above(null)).holds(2, tombstone.above(new Version(9, -1)));
         assertThat(Convergence.check(story.state(), List.of(Story.KEY))).isEmpty();
         story.holds(1, Held.NOTHING.above(floor));
@@ -151,8 +151,8 @@ class OtherCheckersTest {
     @Test
     void aReplicaWithTheSameEndOfAnotherVersionHasNot() {
         Version version = new Version(10, 1);
-        story.holds(0, new Held(version, "a", 5_000, version)).holds(1, new Held(version, "a", 5_000, version));
-        story.holds(2, new Held(version, "a", 5_000, new Version(11, 1)));
+        story.holds(0, new Held(version, "a", 5_000, version, null)).holds(1, new Held(version, "a", 5_000, version, null));
+        story.holds(2, new Held(version, "a", 5_000, new Version(11, 1), null));
         assertThat(Convergence.check(story.state(), List.of(Story.KEY))).hasSize(1);
     }
 

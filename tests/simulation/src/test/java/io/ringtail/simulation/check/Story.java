@@ -175,7 +175,7 @@ final class Story {
 
     /** In the end a node holds this. */
     Story holds(int node, @Nullable String value, long version) {
-        return holds(node, new Held(new Version(version, 1), value, 0, null));
+        return holds(node, new Held(new Version(version, 1), value, 0, null, null));
     }
 
     Story holds(int node, Held held) {
