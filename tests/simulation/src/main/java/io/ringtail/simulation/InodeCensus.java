@@ -6,6 +6,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.simulation.check.InodeState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -18,55 +19,47 @@ import java.util.TreeSet;
  * may have missed a change. It shares no code with the search for orphans, which it is to check. Stateless.
  */
 final class InodeCensus {
-    private record Merged(Key key, Record record) {}
-
     private InodeCensus() {}
 
     static InodeState of(SimulatedCluster cluster) {
         List<InodeState.Pointer> pointers = new ArrayList<>();
         Set<String> inodes = new TreeSet<>();
         Map<String, String> backPointers = new TreeMap<>();
-        for (Merged each : merge(cluster).values()) {
-            if (!each.record.isLive(cluster.lowestWallMillis())) {
-                continue;
+        merge(cluster).forEach((key, record) -> {
+            if (!record.isLive(cluster.lowestWallMillis())) {
+                return;
             }
-            if (Inodes.isBackPointer(each.key) && Inodes.nameOf(each.record) instanceof Key name) {
-                backPointers.put(inodeName(each.key), text(name));
-            } else if (each.key.database() == Key.HIDDEN_DATABASE) {
-                inodes.add(inodeName(each.key));
-            } else if (each.record.isPointer()) {
-                boolean mayHaveExpired = !each.record.isLive(cluster.highestWallMillis());
-                pointers.add(
-                        new InodeState.Pointer(text(each.key), inodeName(Inodes.target(each.record)), mayHaveExpired));
+            if (Inodes.isBackPointer(key) && Inodes.nameOf(record) instanceof Key name) {
+                backPointers.put(inodeName(key), text(name));
+            } else if (key.database() == Key.HIDDEN_DATABASE) {
+                inodes.add(inodeName(key));
+            } else if (record.isPointer()) {
+                boolean mayHaveExpired = !record.isLive(cluster.highestWallMillis());
+                pointers.add(new InodeState.Pointer(text(key), inodeName(Inodes.target(record)), mayHaveExpired));
             }
-        }
+        });
         return new InodeState(pointers, inodes, backPointers);
     }
 
-    private static Map<String, Merged> merge(SimulatedCluster cluster) {
+    private static Map<Key, Record> merge(SimulatedCluster cluster) {
         List<SimulatedNode> nodes = cluster.staying().values().stream()
                 .filter(SimulatedNode::isReady)
                 .toList();
-        Map<String, Merged> merged = new TreeMap<>();
+        Map<Key, Record> merged =
+                new TreeMap<>((a, b) -> Arrays.compareUnsigned(a.bytes(), 0, a.size(), b.bytes(), 0, b.size()));
         for (SimulatedNode node : nodes) {
             node.forEachKey((key, record) -> {
                 if (node.replicas(key.userKey()).contains(node.memberId())) {
                     Key kept = new Key().setEncoded(key.bytes(), 0, key.size());
-                    merged.computeIfAbsent(
-                                    HexFormat.of().formatHex(key.bytes(), 0, key.size()),
-                                    _ -> new Merged(kept, new Record()))
-                            .record
-                            .merge(record)
-                            .detach();
+                    Record known = merged.computeIfAbsent(kept, _ -> new Record());
+                    known.merge(record).detach();
                 }
             });
         }
-        for (Merged each : merged.values()) {
-            nodes.stream()
-                    .mapToLong(node -> node.store().floor(each.key.database()))
-                    .filter(hlc -> hlc != 0)
-                    .forEach(each.record::forgetThrough);
-        }
+        merged.forEach((key, record) -> nodes.stream()
+                .mapToLong(node -> node.store().floor(key.database()))
+                .filter(hlc -> hlc != 0)
+                .forEach(record::forgetThrough));
         return merged;
     }
 
