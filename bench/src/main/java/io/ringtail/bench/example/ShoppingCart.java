@@ -15,12 +15,9 @@ import redis.clients.jedis.commands.ProtocolCommand;
  * commas between. What was put in on two sides of a cut is two siblings afterwards, and whoever writes next writes
  * their union. Confined to the thread that has the connection, which is the caller's.
  */
-final class ShoppingCart {
+record ShoppingCart(Jedis jedis, String key) {
     private static final ProtocolCommand GET = () -> bytes("RT.GET");
     private static final ProtocolCommand SET = () -> bytes("RT.SET");
-
-    private final Jedis jedis;
-    private final String key;
 
     /**
      * All that was read at one time.
@@ -35,11 +32,6 @@ final class ShoppingCart {
             siblings.forEach(sibling -> items.addAll(List.of(sibling.split(",", -1))));
             return items;
         }
-    }
-
-    ShoppingCart(Jedis jedis, String key) {
-        this.jedis = jedis;
-        this.key = key;
     }
 
     Contents read() {

@@ -24,7 +24,7 @@ record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
         TrueNeighbors truth = new TrueNeighbors(vectors, checkedCount, _ -> true);
         try (SystemUnderTest node = testbed.startNode(memoryMegabytes)) {
             RingtailVectors ringtail = new RingtailVectors(testbed, node);
-            MemoryPeaks peaks = new MemoryPeaks(testbed, node.servers().getFirst());
+            MemoryPeaks peaks = new MemoryPeaks(node.servers().getFirst());
             try (RepeatedTask _ = new RepeatedTask(peaks)) {
                 ringtail.load(vectors, shape);
                 testbed.say(
@@ -39,10 +39,9 @@ record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
     }
 
     /** Samples the node each second, and reports each minute. Confined to the thread of its task until that ends. */
-    private static final class MemoryPeaks implements RepeatedTask.Step {
+    private final class MemoryPeaks implements RepeatedTask.Step {
         private static final int SAMPLES_PER_REPORT = 60;
 
-        private final Testbed testbed;
         private final ServerUnderTest node;
         private final long startNanos = System.nanoTime();
         private int samples;
@@ -50,8 +49,7 @@ record LoadBeyondMemory(Testbed testbed, VectorSet vectors, GraphShape shape) {
 
         private double heapMegabytes;
 
-        MemoryPeaks(Testbed testbed, ServerUnderTest node) {
-            this.testbed = testbed;
+        MemoryPeaks(ServerUnderTest node) {
             this.node = node;
         }
 

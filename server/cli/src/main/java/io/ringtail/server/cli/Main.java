@@ -24,10 +24,8 @@ public final class Main {
         System.setOut(new Terminal(System.out));
         System.setErr(new Terminal(System.err));
         logAsServersDo();
-        if (System.getProperty("io.netty.jfr.enabled") == null) {
-            // Netty would load JFR and define its events at each start, a quarter of all the work of one.
-            System.setProperty("io.netty.jfr.enabled", "false");
-        }
+        // Netty would load JFR and define its events at each start, a quarter of all the work of one.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         if (System.getProperty("io.netty.leakDetection.level") == null) {
             // Netty samples one buffer in 128 and takes a stack trace for it: what leaks is for tests to find, where
             // servers run within the test's process.

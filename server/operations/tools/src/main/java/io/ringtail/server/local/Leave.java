@@ -10,17 +10,12 @@ import java.util.concurrent.TimeUnit;
  * have taken over its partitions. The node may be up or down. Blocks; confined to one thread.
  *
  * <p>The cluster goes on with it when the caller ends. A later call waits for the same end.
+ *
+ * @param asked the node that is told and asked, which stays
  */
-final class Leave {
-    private final LocalNode node;
-    private final LocalNode asked;
-    private final String id;
-
-    /** @param asked the node that is told and asked, which stays */
+record Leave(LocalNode node, LocalNode asked, String id) {
     Leave(LocalNode node, LocalNode asked) throws IOException {
-        this.node = node;
-        this.asked = asked;
-        this.id = NodeReport.idOf(node);
+        this(node, asked, NodeReport.idOf(node));
     }
 
     /** One of some nodes that runs and is a member. */
