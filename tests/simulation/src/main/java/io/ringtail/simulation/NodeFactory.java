@@ -1,10 +1,12 @@
 package io.ringtail.simulation;
 
+import io.ringtail.simulation.check.RingAgreement.Adoption;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.topology.Keyspace;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Makes the nodes of one run: a new one for each life. One per run, so that it may remember what no disk does. */
 @FunctionalInterface
@@ -27,17 +29,10 @@ public interface NodeFactory {
             List<String> contacts,
             int dataLoops,
             List<Keyspace> keyspaces,
-            TopologyListener topologies,
+            Consumer<Adoption> topologies,
             Mending mending,
             Set<Flaw> flaws,
             Program program) {}
-
-    /** Told of what comes into force. */
-    @FunctionalInterface
-    interface TopologyListener {
-        /** @param fingerprint equal for equal topologies only */
-        void began(long epoch, String fingerprint);
-    }
 
     SimulatedNode create(Setup setup);
 }

@@ -195,8 +195,7 @@ final class SimulatedCluster {
                 contacts.get(machine.index()),
                 dataLoops,
                 keyspaces,
-                (epoch, fingerprint) ->
-                        adoptions.add(new Adoption(machine.index(), machine.life(), epoch, fingerprint)),
+                adoptions::add,
                 mending,
                 options.flaws(),
                 deployment.programOf(machine.index()));

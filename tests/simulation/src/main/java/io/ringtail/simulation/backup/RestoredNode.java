@@ -73,7 +73,7 @@ public final class RestoredNode implements AutoCloseable {
         }
         node = new RunningNodeFactory()
                 .create(new NodeFactory.Setup(
-                        machine, List.of(), 1, keyspaces, (_, _) -> {}, Mending.HINTS, Set.of(), Program.DURABLE));
+                        machine, List.of(), 1, keyspaces, _ -> {}, Mending.HINTS, Set.of(), Program.DURABLE));
         network = new ToolNetwork(world, _ -> node);
         node.start();
         for (int step = 0; step < START_STEPS_MAX && !node.isReady(); step++) {

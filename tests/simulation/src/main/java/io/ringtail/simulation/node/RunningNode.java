@@ -67,6 +67,7 @@ import io.ringtail.simulation.Workload;
 import io.ringtail.simulation.check.Gauge;
 import io.ringtail.simulation.check.Held;
 import io.ringtail.simulation.check.IndexEqualsStore;
+import io.ringtail.simulation.check.RingAgreement.Adoption;
 import io.ringtail.simulation.world.SimulatedLoop;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedTransport;
@@ -200,7 +201,8 @@ final class RunningNode implements SimulatedNode {
 
                             @Override
                             public void epochBegan(Topology topology) {
-                                setup.topologies().began(topology.epoch(), fingerprint(topology));
+                                setup.topologies().accept(
+                                        new Adoption(machine.index(), machine.life(), topology.epoch(), fingerprint(topology)));
                             }
 
                             @Override

@@ -203,7 +203,7 @@ final class AgingCluster implements AutoCloseable {
                 .toList();
         machine(index).switchOn();
         SimulatedNode node = factory.create(new NodeFactory.Setup(
-                machine(index), contacts, dataLoops, keyspaces, (_, _) -> {}, mending, flaws, program));
+                machine(index), contacts, dataLoops, keyspaces, _ -> {}, mending, flaws, program));
         members.put(index, node);
         node.store().holdCompactions(random.nextInt(3) != 0);
         node.start();

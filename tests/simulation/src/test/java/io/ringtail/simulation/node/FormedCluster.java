@@ -69,7 +69,7 @@ final class FormedCluster implements AutoCloseable {
     private SimulatedNode make(long clockAheadMillis) {
         List<String> contacts = nodes.isEmpty() ? List.of() : List.of(world.machines().getFirst().host());
         setups.add(new NodeFactory.Setup(
-                world.addMachine(clockAheadMillis, 0), contacts, 1, keyspaces, (epoch, fingerprint) -> {},
+                world.addMachine(clockAheadMillis, 0), contacts, 1, keyspaces, _ -> {},
                 mending, flaws, program));
         nodes.add(new RunningNodeFactory().create(setups.getLast()));
         return nodes.getLast();

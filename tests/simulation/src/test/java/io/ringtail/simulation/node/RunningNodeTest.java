@@ -70,7 +70,7 @@ class RunningNodeTest {
                 nodes.add(new RunningNodeFactory()
                         .create(new NodeFactory.Setup(
                                 world.addMachine(0, 0), contacts, 1, List.of(Keyspace.DEFAULT),
-                                (epoch, fingerprint) -> {}, Mending.HINTS, Set.of(), Program.DURABLE)));
+                                _ -> {}, Mending.HINTS, Set.of(), Program.DURABLE)));
             }
             SimulatedNode first = nodes.getFirst();
             first.start();
