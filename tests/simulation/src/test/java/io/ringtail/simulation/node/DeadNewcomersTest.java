@@ -164,7 +164,8 @@ class DeadNewcomersTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSurvivorBecomesAClusterAndTakesInTheEmptyNodesThatWait(boolean hasAmnesia) {
-        form(3, new Program(Program.DURABLE.protocolVersion(), hasAmnesia ? SyncPolicy.EVERYSEC : SyncPolicy.ALWAYS, false));
+        SyncPolicy syncPolicy = hasAmnesia ? SyncPolicy.EVERYSEC : SyncPolicy.ALWAYS;
+        form(3, new Program(Program.DURABLE.protocolVersion(), syncPolicy, false));
         cluster.runFor(3);
         Topology old = topology();
         List.of(1, 2).forEach(cluster::crash);

@@ -34,7 +34,7 @@ class LostDiskTest {
             cluster.writeAll(ConsistencyLevel.ALL);
             assertThat(cluster.nodes.get(lost).contents()).hasSize(KEYS);
             // A slot that is out of sync is compared also where anti-entropy is off.
-            cluster.world.network().lose(type -> mending == Mending.HINTS && type == MessageType.COMPARE.code());
+            cluster.world.network().lose((_, _, type) -> mending == Mending.HINTS && type == MessageType.COMPARE.code());
             cluster.comeBack(lost, empty);
             assertThat(cluster.nodes.get(lost).contents()).isEmpty();
             cluster.runFor(10);

@@ -107,7 +107,7 @@ class OldCopyTest {
         assertThat(cluster.askAll(0, "SISMEMBER set:%s a")).containsOnly("0");
         assertThat(cluster.askAll(0, "SISMEMBER set:%s b")).containsOnly("1");
         assertThat(cluster.askAll(0, "EXISTS live:{%s}")).containsOnly("1");
-        assertThat(cluster.nodes).noneMatch(SimulatedNode::hasAmnesia);
+        assertThat(cluster.nodes).noneMatch(node -> node.store().mayHaveForgotten());
     }
 
     private static void restoreOne(FormedCluster cluster) {
