@@ -13,8 +13,7 @@
   <name>Ringtail simulation</name>
   <properties>
     <ringtail.test.simulated>true</ringtail.test.simulated>
-    <!-- Here the second compiler pays, in the quick suite too. -->
-    <ringtail.test.jvm.flags>-XX:TieredStopAtLevel=4 -Dslf4j.provider=io.ringtail.server.cli.ServerLogging -Dringtail.witnesses=true</ringtail.test.jvm.flags>
+    <ringtail.test.jvm.flags>-Dslf4j.provider=io.ringtail.server.cli.ServerLogging -Dringtail.witnesses=true</ringtail.test.jvm.flags>
     <!-- Nobody else's program uses it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
