@@ -79,7 +79,8 @@ class AmnesiaTest {
             assertThat(stage.node(C).store().mayHaveForgotten()).isTrue();
             stage.holdUpComparisons(false);
             stage.pass(15_000);
-            assertThat(List.of(A, B, C)).noneMatch(node -> stage.node(node).store().mayHaveForgotten());
+            assertThat(List.of(A, B, C))
+                    .noneMatch(node -> stage.node(node).store().mayHaveForgotten());
         }
     }
 

@@ -303,7 +303,9 @@ class MessageOrderTest {
         listeners("Kxl");
         RespSocket writer = clients.open(cluster.port(1));
 
-        assertThat(writer.ask("RT.TRACE SET sloppy:lasting v")).startsWith("[OK").doesNotContain("read ended");
+        assertThat(writer.ask("RT.TRACE SET sloppy:lasting v"))
+                .startsWith("[OK")
+                .doesNotContain("read ended");
         assertThat(writer.ask("RT.TRACE SET sloppy:lasting v EX 600"))
                 .as("a write under the lock reads its key first")
                 .startsWith("[OK")

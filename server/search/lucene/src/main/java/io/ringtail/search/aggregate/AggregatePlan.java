@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param cursor null unless the request says WITHCURSOR
  */
 public record AggregatePlan(
-        RowLoader loader, List<PipelineStage> stages, RowLayout layout, @Nullable CursorOptions cursor) {
+        RowLoader loader,
+        List<PipelineStage> stages,
+        RowLayout layout,
+        @Nullable CursorOptions cursor) {
     /** What must be read of each match. */
     public Selection selection() {
         return loader.selection();
