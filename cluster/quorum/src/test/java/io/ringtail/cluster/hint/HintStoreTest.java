@@ -175,7 +175,7 @@ class HintStoreTest {
                     SimulatedFileSystem.Operation.WRITE,
                     new DiskFullException(Path.of("/node"), "write", new IOException("full")));
             store.add(TARGET, key("a"), value(1, "x"));
-            assertThatThrownBy(store::append).isInstanceOf(IOException.class);
+            assertThatThrownBy(store.store()::append).isInstanceOf(IOException.class);
             assertThat(store.add(TARGET, key("b"), value(1, "x"))).isFalse();
             fixture.files.heal();
             store.store().append();
