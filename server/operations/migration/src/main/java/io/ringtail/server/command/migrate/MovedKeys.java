@@ -13,7 +13,6 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.dump.BackLength;
 import io.ringtail.server.command.dump.OlderPayloads;
 import io.ringtail.server.command.dump.Rebuilding;
-import io.ringtail.server.migration.Answerer;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
@@ -227,8 +226,16 @@ final class MovedKeys implements Parts {
                     return null;
                 }
             }
-            List<Reply> replies = Answerer.of(open).exchange(requests);
-            return replies.stream().allMatch(this::isDone) ? replies.getLast() : null;
+            for (List<byte[]> request : requests) {
+                open.send(request);
+            }
+            Reply last = null;
+            boolean areDone = true;
+            for (int i = 0; i < requests.size(); i++) {
+                last = open.receive();
+                areDone &= isDone(last);
+            }
+            return areDone ? last : null;
         } catch (IOException e) {
             giveUp("IOERR error or timeout "
                     + (server == null ? "connecting to the client" : "reading to target instance"));
