@@ -12,6 +12,21 @@ class MixedVersionsTest {
     private static final int NEWEST = ProtocolVersion.NEWEST;
 
     @Test
+    void aNodeThatStartsRefusesNoJobOfAMemberWithoutLeaders() {
+        try (Stage stage = new Stage(Set.of(), List.of(7, NEWEST, 7))) {
+            // The starting node waits a second for the clock of the member that it cannot hear.
+            stage.cut(2, 1, true);
+            stage.crash(1, 1000);
+            stage.pass(800);
+
+            for (int i = 0; i < 300; i++) {
+                assertThat(stage.ask(0, "INCR key" + i)).isEqualTo("1");
+                stage.pass(5);
+            }
+        }
+    }
+
+    @Test
     void listsAndLeadersComeWhenTheLastOldNodeIsUpgraded() {
         try (Stage stage = new Stage(Set.of(), List.of(7, NEWEST, 7))) {
             assertThat(stage.ask(1, "INCR counter")).isEqualTo("1");

@@ -45,6 +45,7 @@ public final class ForwardedJobs {
     private final DataLoop links;
     private final Dispatcher dispatcher;
     private final LoopQueue queues;
+    private final EarlyJobs early;
     private final MessageWriter out = new MessageWriter();
     private Caller lastCaller = Caller.elsewhere("node", null, 0, 2);
     private int jobCount;
@@ -57,6 +58,7 @@ public final class ForwardedJobs {
         this.links = links;
         this.dispatcher = dispatcher;
         this.queues = queues;
+        early = new EarlyJobs(links, queues);
         links.serve(MessageType.JOBS, (from, id, body) -> jobs(from, id, own(body)));
         links.serve(MessageType.FORWARD, (from, id, body) -> forward(from, id, own(body)));
     }
@@ -102,7 +104,9 @@ public final class ForwardedJobs {
         if (jobs.size() == count) {
             made.answerAhead(ahead);
         }
-        queue(made, refusal);
+        if (admit(made, refusal)) {
+            queues.add(made);
+        }
     }
 
     private void forward(ReplyPath from, long id, MessageReader in) {
@@ -115,9 +119,10 @@ public final class ForwardedJobs {
         in.finish();
         List<Key> keys = received.refusal == null ? dispatcher.keysOf(received.job) : List.of();
         int slot = keys.isEmpty() ? JobBatch.NO_SLOT : keys.getFirst().slot();
-        queue(
-                new JobBatch(slot, client, List.of(received.job), batch -> answerForward(from, id, batch)),
-                received.refusal);
+        JobBatch made = new JobBatch(slot, client, List.of(received.job), batch -> answerForward(from, id, batch));
+        if (admit(made, received.refusal)) {
+            early.add(from.memberId(), made);
+        }
     }
 
     private Received read(int protocolVersion, int database, MessageReader in) {
@@ -182,16 +187,15 @@ public final class ForwardedJobs {
         return lastCaller;
     }
 
-    private void queue(JobBatch batch, @Nullable String refusal) {
+    /** Returns false if it has answered all jobs with an error. */
+    private boolean admit(JobBatch batch, @Nullable String refusal) {
         String error = refusal == null && jobCount >= JOBS_MAX ? TOO_MANY : refusal;
         jobCount += batch.jobs.size();
-        if (error == null) {
-            queues.add(batch);
-        }
         while (error != null && !batch.isOver()) {
             batch.next().answerError(error);
             batch.answered(false);
         }
+        return error == null;
     }
 
     private MessageWriter beginAnswer(MessageWriter message, MessageType type, long id) {
