@@ -1,8 +1,5 @@
 # ./ringtail test: installs what the tests use, and runs them. Sourced by the script ringtail; uses the functions and variables of that script.
 
-huge_page_flags=()
-if has_huge_pages "${huge_pages%/*}"; then huge_page_flags=(-XX:+UseTransparentHugePages); fi
-
 has_redis_tools() {
   command -v redis-cli > /dev/null && command -v redis-benchmark > /dev/null
 }
@@ -75,9 +72,8 @@ summarize() {
 
 # Runs Maven with the words behind $1. All that it says goes to the file $1.
 maven() {
-  # Maven runs most of its code once, so the second compiler of its JVM does not pay. A heap that begins large spares
-  # the Java compiler most collections.
-  JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g ${huge_page_flags[*]} ${MAVEN_OPTS:-}" \
+  # Maven runs most of its code once, so the second compiler of its JVM does not pay.
+  JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
     mvn -B "${@:2}" 2>&1 < /dev/null | summarize "$1"
 }
 
@@ -128,7 +124,7 @@ choose_seed() {
 
 # Runs the classes that the standard input names. $1 names the file that keeps their times.
 pool() {
-  local classes option properties=("-Dringtail.seed=$seed" "${huge_page_flags[@]}")
+  local classes option properties=("-Dringtail.seed=$seed")
   classes=$(cat)
   # These tests end before the JVM's second compiler pays.
   [[ $1 != quick ]] || properties+=(-XX:TieredStopAtLevel=1)
