@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -62,6 +63,9 @@ final class ClusterBytesTest {
      * window. The speed of the machine decides how much of that is left.
      */
     private static final int WINDOWS = 3;
+
+    private static final Duration QUIET = Duration.ofMillis(250);
+    private static final int QUIET_BYTES_MAX = 4096;
 
     private static final int CLIENTS = 50;
     private static final int OPERATIONS = 16_000;
@@ -118,6 +122,16 @@ final class ClusterBytesTest {
         return NODES * leastGrowth + ofEachNode("resident_collections_bytes").sum();
     }
 
+    /** A replica may still log the fill, or rewrite its log. That would count for a mix that writes nothing. */
+    private void awaitQuietLogs() {
+        AtomicLong loggedBytes = new AtomicLong();
+        await().atMost(Duration.ofMillis(PATIENCE_MILLIS)).pollInterval(QUIET).until(() -> {
+            long now = ofEachNode("log_written_bytes").sum();
+            return now - loggedBytes.getAndSet(now) < QUIET_BYTES_MAX
+                    && ofEachNode("hints_waiting").sum() == 0;
+        });
+    }
+
     static List<Bounds> mixes() {
         return BytesPerOperationTest.BOUNDS;
     }
@@ -128,6 +142,7 @@ final class ClusterBytesTest {
         int divisor = FURTHER_DIVISOR * bounds.divisor();
         SmallMix mix = new SmallMix(bounds.mix(), divisor, cluster.node(0).port());
         long megabytes = memoryBytesOfFill(mix) * divisor >> 20;
+        awaitQuietLogs();
         int count = bounds.count();
         long[] windows = new long[WINDOWS];
         for (int index = 0; index < WINDOWS; index++) {
