@@ -305,11 +305,11 @@ class MessageOrderTest {
 
         assertThat(writer.ask("RT.TRACE SET sloppy:lasting v"))
                 .startsWith("[OK")
-                .doesNotContain("read ended");
+                .doesNotContain("read ended", "forward");
         assertThat(writer.ask("RT.TRACE SET sloppy:lasting v EX 600"))
-                .as("a write under the lock reads its key first")
+                .as("a write under the lock goes to the primary, which reads the key first")
                 .startsWith("[OK")
-                .contains("read ended");
+                .containsAnyOf("read ended", "forward");
     }
 
     @ParameterizedTest
