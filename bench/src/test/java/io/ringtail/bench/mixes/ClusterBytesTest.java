@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -64,8 +63,8 @@ final class ClusterBytesTest {
      */
     private static final int WINDOWS = 3;
 
-    private static final Duration QUIET = Duration.ofMillis(250);
-    private static final int QUIET_BYTES_MAX = 4096;
+    /** More windows than these with an election are a fault of their own. */
+    private static final int WINDOWS_WITH_ELECTIONS_MAX = 12;
 
     private static final int CLIENTS = 50;
     private static final int OPERATIONS = 16_000;
@@ -122,14 +121,29 @@ final class ClusterBytesTest {
         return NODES * leastGrowth + ofEachNode("resident_collections_bytes").sum();
     }
 
-    /** A replica may still log the fill, or rewrite its log. That would count for a mix that writes nothing. */
-    private void awaitQuietLogs() {
-        AtomicLong loggedBytes = new AtomicLong();
-        await().atMost(Duration.ofMillis(PATIENCE_MILLIS)).pollInterval(QUIET).until(() -> {
-            long now = ofEachNode("log_written_bytes").sum();
-            return now - loggedBytes.getAndSet(now) < QUIET_BYTES_MAX
-                    && ofEachNode("hints_waiting").sum() == 0;
-        });
+    private interface Load {
+        void run() throws IOException;
+    }
+
+    /**
+     * The median growth of a field in windows without an election. Leaders move to the node of a busy client and back,
+     * at times that the machine's speed decides. One election logs as much as a thousand operations.
+     */
+    private long growthOf(String field, Load window) throws IOException {
+        long[] growths = new long[WINDOWS];
+        for (int counted = 0, disturbed = 0; counted < WINDOWS; ) {
+            long termChanges = ofEachNode("cluster_term_changes").sum();
+            long before = ofEachNode(field).sum();
+            window.run();
+            growths[counted] = ofEachNode(field).sum() - before;
+            if (ofEachNode("cluster_term_changes").sum() == termChanges) {
+                counted++;
+            } else {
+                assertThat(++disturbed).as("windows with elections").isLessThanOrEqualTo(WINDOWS_WITH_ELECTIONS_MAX);
+            }
+        }
+        Arrays.sort(growths);
+        return growths[WINDOWS / 2];
     }
 
     static List<Bounds> mixes() {
@@ -142,16 +156,7 @@ final class ClusterBytesTest {
         int divisor = FURTHER_DIVISOR * bounds.divisor();
         SmallMix mix = new SmallMix(bounds.mix(), divisor, cluster.node(0).port());
         long megabytes = memoryBytesOfFill(mix) * divisor >> 20;
-        awaitQuietLogs();
-        int count = bounds.count();
-        long[] windows = new long[WINDOWS];
-        for (int index = 0; index < WINDOWS; index++) {
-            long before = ofEachNode("log_written_bytes").sum();
-            mix.run(count);
-            windows[index] = (ofEachNode("log_written_bytes").sum() - before) / count;
-        }
-        Arrays.sort(windows);
-        long logged = windows[WINDOWS / 2];
+        long logged = growthOf("log_written_bytes", () -> mix.run(bounds.count())) / bounds.count();
 
         System.out.printf("%-15s logs %6d B on three nodes for an operation%n", bounds.mix(), logged);
         long loggedMax = Math.max(LOGGED_BYTES_MAX, (long) (TIMES_REDIS_MAX * NODES * bounds.redisBytes()));
@@ -162,18 +167,16 @@ final class ClusterBytesTest {
         }
     }
 
-    /** A turn writes once to each peer. The clock ends the turns of cold code early, so a first round warms it. */
+    /** A turn writes once to each peer. The clock ends the turns of cold code early, which the median hides. */
     @ParameterizedTest
     @CsvSource({"cache,1", "hot-counter,1", "sessions,16", "counters,16"})
     void fiftyClientsShareTheSocketWritesBetweenNodes(String name, int pipeline) throws IOException {
         SmallMix mix = new SmallMix(name, 100, cluster.node(0).port());
         int[] ports = cluster.nodes().stream().mapToInt(Ringtail::port).toArray();
-        mix.runAt(ports, CLIENTS, pipeline, 2 * OPERATIONS);
-        long before = ofEachNode("peer_socket_writes").sum();
 
-        mix.runAt(ports, CLIENTS, pipeline, OPERATIONS);
+        long count = growthOf("peer_socket_writes", () -> mix.runAt(ports, CLIENTS, pipeline, OPERATIONS));
 
-        double writes = (double) (ofEachNode("peer_socket_writes").sum() - before) / OPERATIONS;
+        double writes = (double) count / OPERATIONS;
         System.out.printf("%-15s by %2d takes %.3f socket writes for an operation%n", name, pipeline, writes);
         assertThat(writes).isLessThanOrEqualTo(SOCKET_WRITES_MAX);
     }

@@ -80,6 +80,9 @@ public final class EntryLog {
 
     final AtomicLong changesEnded = new AtomicLong();
 
+    /** How often the terms have been logged. Each election adds to it at the nodes that hear of it. */
+    public final AtomicLong termChanges = new AtomicLong();
+
     private volatile @Nullable Consumer<Held> fetch;
     private final LocalShards node;
     private final Notes notes;
@@ -154,6 +157,7 @@ public final class EntryLog {
     }
 
     public void termsChanged() {
+        termChanges.incrementAndGet();
         MessageWriter terms = new MessageWriter();
         for (Shards.Seat seat : node.shards().seats) {
             terms.writeLong(seat.shard().id).writeLong(seat.shard().promised()).writeLong(seat.shard().established());
