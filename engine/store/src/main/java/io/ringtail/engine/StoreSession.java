@@ -61,8 +61,9 @@ public final class StoreSession implements AutoCloseable {
     private final Record expiry = new Record();
     private final Record patchBase = new Record();
     private final Record patched = new Record();
-    private final Memtable.Prefetch prefetch = new Memtable.Prefetch();
-    private final TablePrefetch tablePrefetch = new TablePrefetch(Memtable.PREFETCH_MAX);
+    /** Made at the first use, because scans open many sessions and prefetch in none. */
+    private @Nullable Prefetchers prefetchers;
+
     private @Nullable View held;
     private @Nullable CopiedValue copied;
     private int readsAheadFor;
@@ -113,15 +114,21 @@ public final class StoreSession implements AutoCloseable {
             hasWritten = false;
             touched = writes.prefetchMarks(keys, count);
         }
+        if (prefetchers == null) {
+            prefetchers = new Prefetchers(new Memtable.Prefetch(), new TablePrefetch(Memtable.PREFETCH_MAX));
+        }
         View view = view();
-        view.active.memtable.prefetch(keys, count, values, prefetch);
+        view.active.memtable.prefetch(keys, count, values, prefetchers.memtable);
         if (tableHits >= TABLE_HITS_MIN) {
-            prefetchFromTables(view, keys, count);
+            prefetchFromTables(view, keys, count, prefetchers.memtable, prefetchers.tables);
         }
         tableHits = 0;
     }
 
-    private void prefetchFromTables(View view, Key[] keys, int count) {
+    private record Prefetchers(Memtable.Prefetch memtable, TablePrefetch tables) {}
+
+    private static void prefetchFromTables(
+            View view, Key[] keys, int count, Memtable.Prefetch prefetch, TablePrefetch tablePrefetch) {
         for (int i = 0; i < count; i++) {
             // Members share their token, so finding their block would cost as much as it saves.
             if (prefetch.hasFound(i) || keys[i].hasSubkey()) {
