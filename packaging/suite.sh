@@ -188,6 +188,7 @@ long_tests() {
   wait "$modelling" || status=$?
   say "the models of the protocol"
   cat target/models.txt
+  sed -n '/^FAILED /,$p' target/long-tests.txt
   return "$status"
 }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestPool {
     private static final int SHOWN_LINES = 60;
+    private static final int RECALLED_LINES = 10;
 
     private final List<TestClass> waiting;
     private final List<TestModule> busy = new ArrayList<>();
     private final Map<TestModule, Deque<TestJvm>> idle = new HashMap<>();
-    private final List<String> failed = new ArrayList<>();
+    private final Map<String, String> failed = new LinkedHashMap<>();
     private final List<String> options;
     private final Path reports;
     private final PrintStream out;
@@ -53,7 +55,11 @@ final class TestPool {
                 lane.get();
             }
         }
-        failed.forEach(name -> out.println("FAILED " + name));
+        // Often only the end of the output is kept.
+        failed.forEach((name, failure) -> {
+            out.println("FAILED " + name);
+            failure.lines().limit(RECALLED_LINES).forEach(out::println);
+        });
         out.println(total.summary());
         return failed.isEmpty() && total.testCount() > 0;
     }
@@ -125,7 +131,7 @@ final class TestPool {
         total = total.plus(result);
         out.printf(Locale.ROOT, "%6.1f s %6.1f CPU  %s  %s%n", seconds, cpuSeconds, test.name(), result.summary());
         if (!result.failures().isEmpty()) {
-            failed.add(test.name());
+            failed.put(test.name(), result.failures().getFirst());
             result.failures().forEach(out::println);
             // The machine may be gone when somebody asks for the file.
             List<String> lines = new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
