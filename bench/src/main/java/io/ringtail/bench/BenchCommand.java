@@ -18,6 +18,7 @@ import io.ringtail.bench.mixes.LoadingCommand;
 import io.ringtail.bench.mixes.MixesCommand;
 import io.ringtail.bench.mixes.PresetMixes;
 import io.ringtail.bench.mixes.RowsCommand;
+import io.ringtail.bench.mixes.ScaleCommand;
 import io.ringtail.bench.mixes.TrainCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.search.SearchBenchCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Option;
             LatencyCommand.class,
             LargeCommand.class,
             CoresCommand.class,
+            ScaleCommand.class,
             DiskCommand.class,
             ClientsCommand.class,
             PresetMixes.Cluster.class,

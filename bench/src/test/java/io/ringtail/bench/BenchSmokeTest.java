@@ -66,6 +66,18 @@ class BenchSmokeTest {
     }
 
     @Test
+    void aClusterIsMeasuredWithBothKindsOfClientsBesideRedisCluster() {
+        Run run = bench(
+                "scale", "--nodes", "3", "--only", "strings", "--keys", "100", "--clients", "2", "--pipeline", "4",
+                "--seconds", "0.1", "--warmup-seconds", "0");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output)
+                .containsPattern("(?m)^Ringtail +strings +cluster +4 +3 +[1-9]")
+                .containsPattern("(?m)^Ringtail +strings +plain +4 +3 +[1-9]");
+        assertThat(run.output.contains("Redis Cluster  strings")).isEqualTo(Programs.isOnPath("redis-server"));
+    }
+
+    @Test
     void loopsAreComparedWithOne() {
         Run run = bench(
                 "cores", "--only", "transfers", "--loops", "3", "--fill", "0.01", "--seconds", "0.1",

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
 /**
  * The work of one kind of application: the data it starts with, and the operations it draws from. {@code
@@ -27,6 +27,10 @@ record Mix(
         Conditions conditions,
         List<Operation> fills,
         List<Operation> operations) {
+    private static final List<String> KNOWN = List.of("mixes.txt", "assorted.txt", "by-name.txt");
+    private static final Pattern KEY_COUNT =
+            Pattern.compile("(fill |\\{(?:uniform|zipf|mod|div):|follows:\\{random:)([0-9]+)");
+
     /** Commands that are sent together and count as one operation. */
     record Operation(int count, boolean writes, Template template) {}
 
@@ -56,9 +60,30 @@ record Mix(
 
     /** The built-in ones, and those that are measured only when they are named. */
     static List<Mix> known() throws IOException {
-        return Stream.of(builtIn(), read("assorted.txt"), read("by-name.txt"))
-                .flatMap(List::stream)
-                .toList();
+        List<Mix> all = new ArrayList<>();
+        for (String resource : KNOWN) {
+            all.addAll(read(resource));
+        }
+        return all;
+    }
+
+    /** A known mix with a part of its keys. Hashes, sets and lists of which it has many keep their sizes. */
+    static Mix withFewerKeys(String name, int divisor) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String resource : KNOWN) {
+            text.append(text(resource));
+        }
+        String fewer = KEY_COUNT
+                .matcher(text)
+                .replaceAll(found -> "$1" + Math.max(1, Integer.parseInt(found.group(2)) / divisor));
+        return named(List.of(name), parse(fewer)).getFirst();
+    }
+
+    /** {@link #withFewerKeys}, so that its first fill has about so many operations. */
+    static Mix withFills(String name, int operations) throws IOException {
+        List<Operation> fills = withFewerKeys(name, 1).fills();
+        return withFewerKeys(
+                name, fills.isEmpty() ? 1 : Math.ceilDiv(fills.getFirst().count(), operations));
     }
 
     static List<Mix> read(String resource) throws IOException {
@@ -67,12 +92,16 @@ record Mix(
 
     /** @param variables each value takes the place of a dollar sign and its name */
     static List<Mix> read(String resource, Map<String, ?> variables) throws IOException {
+        String text = text(resource);
+        for (Map.Entry<String, ?> variable : variables.entrySet()) {
+            text = text.replace("$" + variable.getKey(), variable.getValue().toString());
+        }
+        return parse(text);
+    }
+
+    private static String text(String resource) throws IOException {
         try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream(resource))) {
-            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            for (Map.Entry<String, ?> variable : variables.entrySet()) {
-                text = text.replace("$" + variable.getKey(), variable.getValue().toString());
-            }
-            return parse(text);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

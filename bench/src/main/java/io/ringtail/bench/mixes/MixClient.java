@@ -7,7 +7,9 @@ import io.ringtail.bench.load.LoadResult;
 import io.ringtail.bench.mixes.Mix.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client that draws its operations from a mix. It walks through RESP2 replies of any shape without building them, and
@@ -23,6 +25,7 @@ final class MixClient implements Client {
     }
 
     private static final int READ_BUFFER_BYTES = 128 << 10;
+    private static final int DRAWS_MAX = 100_000;
     private static final Template WAIT = new Template("WAIT 1 0");
 
     private final Operation[] operations;
@@ -39,6 +42,9 @@ final class MixClient implements Client {
     private long bytesToSkip;
 
     private long missing;
+
+    /** The slots that a client in cluster mode sends to its node; null for a plain client. */
+    private @Nullable BitSet slots;
 
     MixClient(List<Operation> operations, int pipeline, Waiting waiting, Draws draws, ErrorTally errors) {
         this.operations = operations.toArray(Operation[]::new);
@@ -72,6 +78,12 @@ final class MixClient implements Client {
                 ports, extent, _ -> new MixClient(operations, extent.pipeline(), Waiting.NEVER, draws, errors));
     }
 
+    /** From now on it leaves out the operations whose first key is in another slot. */
+    MixClient onlyIn(@Nullable BitSet ofNode) {
+        slots = ofNode;
+        return this;
+    }
+
     @Override
     public int readBufferBytes() {
         return READ_BUFFER_BYTES;
@@ -82,9 +94,7 @@ final class MixClient implements Client {
         out.clear();
         boolean hasWritten = false;
         for (int i = 0; i < count; i++) {
-            Operation operation = draw();
-            append(operation.template());
-            draws.endOperation();
+            Operation operation = appendOperation();
             hasWritten |= operation.writes();
             if (operation.writes() && waiting == Waiting.AFTER_EACH_WRITE) {
                 append(WAIT);
@@ -94,6 +104,20 @@ final class MixClient implements Client {
             append(WAIT);
         }
         return out.flip();
+    }
+
+    private Operation appendOperation() {
+        int start = out.position();
+        for (int attempt = 0; attempt < DRAWS_MAX; attempt++) {
+            Operation operation = draw();
+            operation.template().expand(draws, out.position(start));
+            draws.endOperation();
+            if (slots == null || slots.get(EncodedCommands.firstSlot(out, start))) {
+                owed += operation.template().commandCount();
+                return operation;
+            }
+        }
+        throw new IllegalArgumentException("the mix has too few keys for clients in cluster mode");
     }
 
     private Operation draw() {

@@ -5,19 +5,13 @@ import io.ringtail.bench.load.LoadGenerator.Extent;
 import io.ringtail.bench.mixes.Mix.Operation;
 import io.ringtail.bench.mixes.MixClient.Waiting;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
-import java.util.regex.Pattern;
 
 /**
  * A built-in mix with fewer keys, and the same operations at every run: one client sends them, and the time goes by
  * their number. Hashes, sets and lists of which a mix has many keep their sizes.
  */
 final class SmallMix {
-    private static final Pattern KEY_COUNT =
-            Pattern.compile("(fill |\\{(?:uniform|zipf|mod|div):|follows:\\{random:)([0-9]+)");
     private static final int PIPELINE = 16;
     /** The full mixes run at some 50 operations a millisecond. */
     private static final int FULL_OPERATIONS_PER_MILLI = 50;
@@ -32,15 +26,7 @@ final class SmallMix {
     SmallMix(String name, int divisor, int port) throws IOException {
         this.divisor = divisor;
         this.port = port;
-        try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream("mixes.txt"))) {
-            String text = KEY_COUNT
-                    .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
-                    .replaceAll(found -> "$1" + Math.max(1, Integer.parseInt(found.group(2)) / divisor));
-            mix = Mix.parse(text).stream()
-                    .filter(each -> each.name().equals(name))
-                    .findFirst()
-                    .orElseThrow();
-        }
+        mix = Mix.withFewerKeys(name, divisor);
     }
 
     private long nowMillis() {

@@ -264,6 +264,11 @@ final class StoreWrites {
 
     void clear(int database, long hlc) {
         assert writeLock.holdsWhole();
+        // Every hand-over of a partition repeats the floors. It is logged again, as its first entry may not be durable.
+        if (Long.compareUnsigned(hlc, memtables.view().floors.of(database)) <= 0) {
+            log.commitLog().addClear(database, hlc);
+            return;
+        }
         memtables.raiseFloor(database, hlc);
         log.commitLog().addClear(database, hlc);
         residents.cleared();

@@ -110,7 +110,7 @@ class AmnesiaTest {
     @Test
     void anElectionSettlesForgottenEntriesBeforeTheComparison() {
         assertThat(afterForgottenEntry(Set.of())).isEqualTo("1 1");
-        assertThat(afterForgottenEntry(Set.of(Flaw.CAUGHT_UP_UNELECTED))).isEqualTo("nil nil");
+        assertThat(afterForgottenEntry(Set.of(Flaw.CAUGHT_UP_UNELECTED))).isEqualTo("1 nil");
     }
 
     @Test

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -319,6 +321,22 @@ final class StampRulesTest {
             stage.pass(3000);
             return reply + " " + stage.insist(B, "GET " + keys.getFirst());
         });
+    }
+
+    /** Each hand-over of a partition sends the floors of all databases again. */
+    @Test
+    void aClearingThatIsKnownAlreadyTakesNoSlotOutOfSync() {
+        try (Stage stage = new Stage(Set.of())) {
+            assertThat(stage.insist(A, "FLUSHDB")).isEqualTo("OK");
+            stage.awaitSync();
+            Store store = stage.node(C).store();
+
+            try (StoreSession session = store.session()) {
+                store.writeLock().runLocked(() -> session.clear(0, store.floor(0)));
+            }
+
+            assertThat(stage.ask(C, "INFO cluster")).contains("cluster_slots_out_of_sync:0");
+        }
     }
 
     @Test

@@ -21,14 +21,22 @@ final class AnswersAhead {
         }
     }
 
-    /** The one member whose clients wait; 0 if there are several, and {@code otherwise} if there is none. */
-    long soleMember(long otherwise) {
-        for (int i = 1; i < answers.size(); i++) {
-            if (answers.get(i).memberId() != answers.get(0).memberId()) {
-                return 0;
+    /**
+     * The one replica whose clients wait; 0 if there are several, and {@code otherwise} if there is none. A node that is
+     * no replica gets no proposal, and so cannot make the majority.
+     */
+    long soleMember(List<Long> replicas, long otherwise) {
+        long soleId = 0;
+        for (int i = 0; i < answers.size(); i++) {
+            long memberId = answers.get(i).memberId();
+            if (memberId != soleId && replicas.contains(memberId)) {
+                if (soleId != 0) {
+                    return 0;
+                }
+                soleId = memberId;
             }
         }
-        return answers.isEmpty() ? otherwise : answers.get(0).memberId();
+        return soleId == 0 ? otherwise : soleId;
     }
 
     MessageWriter appendTo(MessageWriter proposal, long memberId, Proposing shared) {

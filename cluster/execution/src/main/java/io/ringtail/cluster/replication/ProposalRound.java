@@ -145,7 +145,7 @@ final class ProposalRound implements Calls.Callback {
 
     private long chooseHurried() {
         long secondId = second().chooseFor(batch.commandCount());
-        long memberId = secondId == 0 ? 0 : answers.soleMember(secondId);
+        long memberId = secondId == 0 ? 0 : answers.soleMember(votes.members, secondId);
         return memberId != 0 && at.speaksWith(memberId) ? memberId : 0;
     }
 

@@ -1,14 +1,13 @@
 package io.ringtail.cluster.shard;
 
 import io.ringtail.cluster.ring.AlikeKeyspaces;
+import io.ringtail.cluster.ring.LeaderOrder;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.ring.SlotStretches;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
-import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,13 +74,13 @@ public final class Shards {
         this.stamps = stamps;
         this.ring = ring;
         Map<Council, Council> councils = new HashMap<>();
-        List<SlotStretches.Range> stretches = stretches(ring);
         for (AlikeKeyspaces alike : AlikeKeyspaces.of(ring)) {
             String prefix = alike.keyspaces().getFirst().prefix();
             long name = new Key().set(0, prefix.getBytes(StandardCharsets.UTF_8)).token();
             Seat[] table = new Seat[alike.replicas().size()];
+            List<List<Integer>> leaders = LeaderOrder.of(ring, alike.replicas());
             Arrays.setAll(table, partition -> seat(shardOfId.apply(name << Shard.PARTITION_BITS | partition),
-                    alike.replicas().get(partition), selfId, stretches, councils));
+                    alike.replicas().get(partition), leaders.get(partition), councils));
             tables.add(new Table(table, alike.strict()));
             seats.addAll(Arrays.asList(table));
             alike.keyspaces().forEach(keyspace -> byKeyspace.put(keyspace, tables.getLast()));
@@ -90,28 +88,8 @@ public final class Shards {
         isQuorumPlain = seats.stream().allMatch(seat -> isPlain(seat.replicas, ConsistencyLevel.QUORUM));
     }
 
-    /** With several data centers each has stretches of its own, and none decides who leads. */
-    private static List<SlotStretches.Range> stretches(Ring ring) {
-        Topology topology = ring.topology();
-        int[][] held = SlotStretches.held(ring);
-        List<Integer> staying = IntStream.range(0, ring.datacenters().areSeveral() ? 0 : held.length)
-                .filter(i -> held[i].length > 0 && !topology.transition().isLeaving(topology.members().get(i).id()))
-                .boxed()
-                .toList();
-        return SlotStretches.stretches(ring, staying, held);
-    }
-
-    private Seat seat(
-            Shard shard, ReplicaSet set, long selfId,
-                    List<SlotStretches.Range> stretches, Map<Council, Council> known) {
-        int middle = firstSlot(shard) + slotsEach() / 2;
-        int master = stretches.stream().filter(range -> range.lastSlot() >= middle)
-                .mapToInt(SlotStretches.Range::master).findFirst().orElse(-1);
-        List<Long> ids = new ArrayList<>();
-        for (int i = 0; i < set.count(); i++) {
-            int member = set.preference()[i];
-            ids.add(member == master && set.isBefore(member) ? 0 : i, ring.topology().members().get(member).id());
-        }
+    private Seat seat(Shard shard, ReplicaSet set, List<Integer> leaders, Map<Council, Council> known) {
+        List<Long> ids = leaders.stream().map(member -> ring.topology().members().get(member).id()).toList();
         int majority = set.required(ConsistencyLevel.QUORUM);
         boolean isTrio = ids.size() == 3 && majority == 2 && ids.contains(selfId);
         Council council = new Council(ids.stream().sorted().toList(), majority, isTrio);

@@ -67,7 +67,7 @@ final class Admission {
             // The member may just have died, so the node asks again.
             listener.refusedAnother(from.memberId(), "a member that is up announces the same address and node port");
             answer(from, id, new JoinMessage.Answer.Later());
-        } else if (joins.add(message.member(), decided -> answer(
+        } else if (joins.add(message.member(), from.version(), decided -> answer(
                 from, id, decided == null ? new JoinMessage.Answer.Later() : new JoinMessage.Answer.Welcome(decided)))) {
             joinAdded.run();
         } else {

@@ -200,10 +200,14 @@ public final class Bootstrap {
                 .max(Comparator.comparing(BootstrapAcceptor.State::acceptedBallot))
                 .orElseThrow()
                 .accepted();
-        return accepted != null
-                ? accepted
-                : settings.firstTopology(
-                        voters.stream().map(BootstrapMessage.Answer.Voter::node).toList(), surroundings.random());
+        if (accepted != null) {
+            return accepted;
+        }
+        Topology first = settings.firstTopology(
+                voters.stream().map(BootstrapMessage.Answer.Voter::node).toList(), surroundings.random());
+        return surroundings.versions().spokenByAll(first) >= ProtocolVersion.TEAMS
+                ? first.regrouped().placed()
+                : first;
     }
 
     private void accept(Ballot ballot, Topology value, int needed) {

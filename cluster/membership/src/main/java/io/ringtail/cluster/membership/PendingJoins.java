@@ -1,5 +1,6 @@
 package io.ringtail.cluster.membership;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyProposer;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.PartitionAssignment;
@@ -32,11 +33,13 @@ final class PendingJoins implements TopologyProposer.Change {
     /** Somebody who waits for an answer. */
     private static final class Applicant {
         final Member member;
+        final int version;
         final Consumer<@Nullable Topology> answer;
         boolean isProposed;
 
-        Applicant(Member member, Consumer<@Nullable Topology> answer) {
+        Applicant(Member member, int version, Consumer<@Nullable Topology> answer) {
             this.member = member;
+            this.version = version;
             this.answer = answer;
         }
     }
@@ -44,11 +47,16 @@ final class PendingJoins implements TopologyProposer.Change {
     private final Map<Long, Applicant> applicants = new LinkedHashMap<>();
     private final LongPredicate isDown;
     private final Predicate<Topology> canMark;
+    private final Predicate<Topology> knowsTeams;
 
-    /** @param canMark whether all members could read a topology in which only owners vote */
-    PendingJoins(LongPredicate isDown, Predicate<Topology> canMark) {
+    /**
+     * @param canMark whether all members could read a topology in which only owners vote
+     * @param knowsTeams whether all members of a topology could read one with teams
+     */
+    PendingJoins(LongPredicate isDown, Predicate<Topology> canMark, Predicate<Topology> knowsTeams) {
         this.isDown = isDown;
         this.canMark = canMark;
+        this.knowsTeams = knowsTeams;
     }
 
     boolean isEmpty() {
@@ -62,15 +70,16 @@ final class PendingJoins implements TopologyProposer.Change {
     /**
      * Takes one in; one with the same id or address is replaced, and not answered.
      *
+     * @param version of the protocol that it speaks
      * @param answer called once with the topology it is in, or with null when it has to ask again
      * @return false when too many wait
      */
-    boolean add(Member member, Consumer<@Nullable Topology> answer) {
+    boolean add(Member member, int version, Consumer<@Nullable Topology> answer) {
         if (applicants.size() >= MAX_PENDING && !applicants.containsKey(member.id())) {
             return false;
         }
         applicants.values().removeIf(earlier -> earlier.member.isNamesakeOf(member));
-        applicants.put(member.id(), new Applicant(member, answer));
+        applicants.put(member.id(), new Applicant(member, version, answer));
         return true;
     }
 
@@ -122,7 +131,7 @@ final class PendingJoins implements TopologyProposer.Change {
                 .anyMatch(member -> applicants.values().stream().anyMatch(each -> each.member.isNamesakeOf(member)));
     }
 
-    private static Topology with(Topology now, List<Applicant> known, List<Applicant> newcomers, boolean mayMove) {
+    private Topology with(Topology now, List<Applicant> known, List<Applicant> newcomers, boolean mayMove) {
         TreeMap<Long, Member> members = new TreeMap<>();
         now.members().forEach(member -> members.put(member.id(), member));
         for (Applicant applicant : known) {
@@ -138,7 +147,19 @@ final class PendingJoins implements TopologyProposer.Change {
         Topology next = now.next(sorted, PartitionAssignment.carryOver(now, sorted), now.keyspaces());
         next = next.with(Succession.of(now, next));
         // What is being handed over is others' to end: here nobody looks whether it has been.
-        return mayMove && !now.transition().isMoving() ? next.placed() : next;
+        if (now.transition().isMoving()) {
+            return next;
+        }
+        // A new layout is free while there are no data, and while only the newcomers lack any.
+        boolean isFree = mayMove || (!now.hasTeams() && Placement.isEverywhere(now));
+        next = isFree && !newcomers.isEmpty() && mayHaveTeams(now) ? next.regrouped() : next;
+        return mayMove ? next.placed() : next;
+    }
+
+    private boolean mayHaveTeams(Topology now) {
+        return now.hasTeams()
+                || (knowsTeams.test(now)
+                        && applicants.values().stream().allMatch(each -> each.version >= ProtocolVersion.TEAMS));
     }
 
     private static Member inItsPlace(Member member, Member known, Topology now) {

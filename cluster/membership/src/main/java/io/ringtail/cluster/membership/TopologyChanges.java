@@ -1,5 +1,6 @@
 package io.ringtail.cluster.membership;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.TopologyProposer;
 import io.ringtail.cluster.topology.Member;
@@ -66,8 +67,11 @@ final class TopologyChanges {
         this.epochs = epochs;
         this.isJoining = isJoining;
         self = settings.self().id();
-        this.joins =
-                new PendingJoins(surroundings.isDown(), next -> MarkedChange.canMark(next, surroundings.versions()));
+        SpokenVersions versions = surroundings.versions();
+        this.joins = new PendingJoins(
+                surroundings.isDown(),
+                next -> MarkedChange.canMark(next, versions),
+                now -> Math.max(versions.reached(), versions.spokenByAll(now)) >= ProtocolVersion.TEAMS);
         this.admission = new Admission(joins, listener, surroundings, this::joinAdded);
         this.seeds = new Seeds(settings.seeds(), surroundings.links());
         this.shareWish = new ShareWish(self, surroundings);
@@ -281,7 +285,7 @@ final class TopologyChanges {
             ownUpdateAtNanos = now + surroundings.nanosAndAsManyAtRandom(OWN_UPDATE_MILLIS);
             // Others may have moved, too, and be found where the configuration says.
             seeds.contact();
-            if (joins.add(wanted, decided -> {})) {
+            if (joins.add(wanted, surroundings.versions().newest(), decided -> {})) {
                 joinAdded();
             }
         }

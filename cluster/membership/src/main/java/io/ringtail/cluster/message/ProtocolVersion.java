@@ -107,6 +107,12 @@ public final class ProtocolVersion {
     /** A checkpoint frees its old pages in steps. An older leader would leave them behind. */
     public static final int FREE_LISTS = 14;
 
+    /** From which on a topology may name the followers of each partition. */
+    public static final int TEAMS = 14;
+
+    /** From which on a link that is not used may go without pings. */
+    public static final int RESTING_LINKS = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -4,6 +4,7 @@ import io.ringtail.cluster.topology.DatacenterRing;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.cluster.topology.Transition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,10 +18,11 @@ import java.util.Map;
  * The ring of one epoch: for each partition the members in order of preference, the first N of them its replicas, those
  * after them the fallbacks. Immutable; made once per epoch by whoever adopts a topology.
  *
- * <p>The order is Dynamo's: the owner, then the distinct members met going clockwise, one rack after another: a member
+ * <p>A list begins with the partition's team. The rest of it, and all of
+ * it in a topology without teams, is in Dynamo's order: the owner, then the distinct members met going clockwise, one rack after another: a member
  * whose rack is in the list already waits until every rack has had its turn, then all racks begin again. So the first N
  * are on as many racks as there are, whatever N is. A member of which no rack is known is a rack of its own, so that
- * without racks the order is simply clockwise. Members that own nothing are in no list.
+ * without racks the order is simply clockwise. Members that own nothing are in no list, except as followers.
  *
  * <p>Where a keyspace counts replicas by data center, each data center has such an order of its own, on its own ring of
  * owners; the list has the replicas of one data center after the other, then the fallbacks likewise. Which comes first
@@ -94,9 +96,10 @@ public final class Ring {
     }
 
     public static Ring of(Topology topology) {
-        Preferences now = new Preferences(topology, topology.owners(), topology.datacenterRings());
-        Preferences after = topology.transition().isMoving()
-                ? new Preferences(topology, topology.ownersAfter(), topology.datacenterRingsAfter())
+        Preferences now = new Preferences(topology);
+        Transition transition = topology.transition();
+        Preferences after = transition.isMoving()
+                ? new Preferences(transition.recounts() ? topology : topology.nextHandedOver())
                 : now;
         return new Ring(topology, now, after);
     }
@@ -248,11 +251,10 @@ public final class Ring {
         private final int[][] ofAll;
         private final Map<String, int[][]> byDatacenter = new HashMap<>();
 
-        Preferences(Topology topology, int[] owners, List<DatacenterRing> rings) {
-            ofAll = new PreferenceSweep(topology, owners).preferences();
-            for (DatacenterRing ring : rings) {
-                byDatacenter.put(
-                        ring.datacenter(), new PreferenceSweep(topology, ring.ownersIn(topology)).preferences());
+        Preferences(Topology topology) {
+            ofAll = topology.preferences("");
+            for (DatacenterRing ring : topology.datacenterRings()) {
+                byDatacenter.put(ring.datacenter(), topology.preferences(ring.datacenter()));
             }
         }
 

@@ -8,11 +8,12 @@ import java.util.List;
 
 /**
  * Gives members one contiguous range of slots each, in proportion to their weights, such that a member is a replica of
- * much of its range. Clients in cluster mode are sent there, and the member leads what it holds of the range. Pure.
+ * much of its range. On a ring without teams, clients in cluster mode are sent there, and the member leads what it holds
+ * of the range. Pure.
  */
 public final class SlotStretches {
 
-    private static final int SLOTS = 16_384;
+    static final int SLOTS = 16_384;
 
     /** Nodes that are looked at for a stretch. */
     private static final int TRIED_MAX = 64;

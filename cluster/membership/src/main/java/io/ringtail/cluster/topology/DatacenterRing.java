@@ -60,7 +60,8 @@ public final class DatacenterRing {
                 for (int i = 0; i < next.length; i++) {
                     next[i] = name.equals(places.get(known.owners[i])) ? known.owners[i] : NOBODY;
                 }
-            } else if (areAllIn(name, members, owners)) {
+            } else if (areAllIn(name, members, owners)
+                    && now.teams().followersOfAll().allMatch(id -> name.equals(places.get(id)))) {
                 for (int i = 0; i < next.length; i++) {
                     next[i] = members.get(owners[i]).id();
                 }

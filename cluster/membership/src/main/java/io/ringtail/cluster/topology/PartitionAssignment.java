@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Who owns which partition after the members have changed. A pure function: equal arguments, equal answer, on every
- * node.
+ * Who owns which partition after the members have changed, on a ring without teams. A pure function: equal
+ * arguments, equal answer, on every node.
  *
  * <p>In this order of importance:
  *
@@ -88,8 +88,8 @@ public final class PartitionAssignment {
         this.partitions = before.length;
         this.before = before;
         this.owners = before.clone();
-        this.racks = racks(members);
-        this.surplus = surplus(before, weights);
+        this.racks = OwnerShares.racks(members);
+        this.surplus = OwnerShares.surplus(before, weights);
         this.wanted = Arrays.stream(surplus).map(each -> Math.max(0, -each)).toArray();
         int[] distinct = Arrays.stream(racks).distinct().sorted().toArray();
         this.rackAt = Arrays.stream(racks).map(rack -> Arrays.binarySearch(distinct, rack)).toArray();
@@ -155,55 +155,6 @@ public final class PartitionAssignment {
             owners[i] = translation[owners[i]];
         }
         return owners;
-    }
-
-    /** Equal numbers for equal racks; a member of which nothing is known shares its rack with nobody. */
-    private static int[] racks(List<Member> members) {
-        Map<String, Integer> numbers = new HashMap<>();
-        int[] racks = new int[members.size()];
-        for (int i = 0; i < racks.length; i++) {
-            String rack = members.get(i).rack();
-            racks[i] = rack.isEmpty() ? -1 - i : numbers.computeIfAbsent(rack, r -> numbers.size());
-        }
-        return racks;
-    }
-
-    /**
-     * Of each member, how many partitions it has more than its share; negative when it lacks some. They add up to what
-     * nobody has, negated.
-     */
-    static int[] surplus(int[] before, int[] weights) {
-        int size = weights.length;
-        long totalWeight = Arrays.stream(weights).asLongStream().sum();
-        int[] surplus = new int[size];
-        for (int owner : before) {
-            if (owner != NOBODY) {
-                surplus[owner]++;
-            }
-        }
-        long[] remainders = new long[size];
-        int left = before.length;
-        for (int i = 0; i < size; i++) {
-            long share = (long) before.length * weights[i];
-            surplus[i] -= (int) (share / totalWeight);
-            left -= (int) (share / totalWeight);
-            remainders[i] = share % totalWeight;
-        }
-        Integer[] order = new Integer[size];
-        Arrays.setAll(order, i -> i);
-        // Members that have more than the rounded-down share keep one more, because that moves nothing; then the
-        // largest fractions get one, then the smallest ids.
-        Arrays.sort(order, (a, b) -> {
-            int byHaving = Boolean.compare(surplus[b] > 0, surplus[a] > 0);
-            return byHaving != 0 ? byHaving : Long.compare(remainders[b], remainders[a]);
-        });
-        for (int i = 0; left > 0; i++) {
-            if (remainders[order[i]] > 0) {
-                surplus[order[i]]--;
-                left--;
-            }
-        }
-        return surplus;
     }
 
     // ---- moving what must move

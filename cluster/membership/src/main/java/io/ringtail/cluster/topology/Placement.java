@@ -24,7 +24,7 @@ public final class Placement {
      * places no key.
      */
     public static boolean differs(Topology from, Topology to) {
-        if (from.partitions() != to.partitions()) {
+        if (from.partitions() != to.partitions() || haveOtherFollowers(from, to)) {
             return true;
         }
         int[] promised = from.ownersAfter();
@@ -42,11 +42,20 @@ public final class Placement {
             }
         }
         for (DatacenterRing ring : to.datacenterRings()) {
-            if (from.datacenterRing(ring.datacenter()) == null && ring.ownerCount() > 0 && !isRingOfAll(ring, from)) {
+            if (from.datacenterRing(ring.datacenter()) == null && ring.ownerCount() > 0 && !isRingOfAll(ring, to, from)) {
                 return true;
             }
         }
         return hasOtherRack(from, to);
+    }
+
+    /** Teams that only name the clockwise followers are no difference. */
+    private static boolean haveOtherFollowers(Topology from, Topology to) {
+        if (!to.hasTeams() || (!from.hasTeams() && from.transition().isMoving())) {
+            return from.hasTeams() != to.hasTeams();
+        }
+        RingTeams before = (from.hasTeams() ? from : from.regrouped()).teams();
+        return to.teams().differsFromBoth(before, from.transition().teamsAfter(before));
     }
 
     private static boolean differs(DatacenterRing before, Topology from, Topology to) {
@@ -70,9 +79,10 @@ public final class Placement {
     }
 
     /** Whether a data center's ring is what the ring of all members was: then its members have what they had. */
-    private static boolean isRingOfAll(DatacenterRing ring, Topology from) {
-        return IntStream.range(0, from.partitions())
-                .allMatch(partition -> ring.owner(partition) == from.members().get(from.owner(partition)).id());
+    private static boolean isRingOfAll(DatacenterRing ring, Topology of, Topology from) {
+        return of.teams().followers(ring.datacenter()).equals(from.teams().followers(Teams.RING_OF_ALL))
+                && IntStream.range(0, from.partitions())
+                        .allMatch(partition -> ring.owner(partition) == from.members().get(from.owner(partition)).id());
     }
 
     private static boolean isSamePlace(Member one, Member other) {
@@ -125,14 +135,17 @@ public final class Placement {
         Topology topology = old.isPerDatacenter() ? from : to;
         return (old.isPerDatacenter() ? old : next).shares().stream()
                 .map(share -> topology.datacenterRing(share.datacenter()))
-                .anyMatch(ring -> ring != null && ring.ownerCount() > 0 && !isRingOfAll(ring, topology));
+                .anyMatch(ring -> ring != null && ring.ownerCount() > 0 && !isRingOfAll(ring, topology, topology));
     }
 
     /** How many replicas there really are, by data center; under the empty name those that may be anywhere. */
     static Map<String, Integer> replicas(Topology topology, Replication replication) {
         Map<String, Integer> replicas = new TreeMap<>();
         if (!replication.isPerDatacenter()) {
-            int[] owners = IntStream.range(0, topology.partitions()).map(topology::owner).distinct().toArray();
+            int[] owners = IntStream.concat(
+                            IntStream.of(topology.owners()), topology.teams().followersOfAll().mapToInt(topology::indexOf))
+                    .distinct()
+                    .toArray();
             Set<String> datacenters = new HashSet<>();
             for (int owner : owners) {
                 datacenters.add(topology.members().get(owner).datacenter());
@@ -164,10 +177,20 @@ public final class Placement {
                 .orElseThrow();
     }
 
-    /** Whether a member owns any partition, or is being handed over one. */
+    /** Whether each member holds every key, so that any layout can be reached without a copy. */
+    public static boolean isEverywhere(Topology topology) {
+        return topology.members().size() == 1
+                || (topology.members().stream().allMatch(member -> ownsAny(topology, member.id()))
+                        && topology.keyspaces().stream()
+                                .map(Keyspace::replication)
+                                .allMatch(each -> !each.isPerDatacenter() && each.count() >= topology.members().size()));
+    }
+
+    /** Whether a member owns or follows any partition, or is being handed over one. */
     public static boolean ownsAny(Topology topology, long memberId) {
         int index = topology.indexOf(memberId);
-        if (topology.transition().isReceiving(memberId)) {
+        if (topology.transition().isReceiving(memberId)
+                || topology.teams().hasFollower(memberId)) {
             return true;
         }
         for (int partition = 0; partition < topology.partitions(); partition++) {

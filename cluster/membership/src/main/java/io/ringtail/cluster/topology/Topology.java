@@ -5,6 +5,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: members are sorted by id, each there once; there are 1 to {@value #MAX_MEMBERS}; the number of
  * partitions is a power of two of at most {@value #MAX_PARTITIONS}; every owner is a member; the first keyspace has the
  * empty prefix, no prefix is there twice; there is one {@link DatacenterRing} for each data center that a keyspace
- * gives replicas of its own, and no other.
+ * gives replicas of its own, and no other; either every ring has teams, or none has.
  */
 public final class Topology {
     public static final int MAX_PARTITIONS = 16_384;
@@ -33,6 +35,8 @@ public final class Topology {
     private final int[] owners;
     private final List<Keyspace> keyspaces;
     private final List<DatacenterRing> datacenterRings;
+    private final RingTeams teams;
+
     private final Transition transition;
     private final boolean onlyOwnersVote;
     private final ReaderCatalog catalog;
@@ -59,7 +63,8 @@ public final class Topology {
             int[] owners,
             List<Keyspace> keyspaces,
             Transition transition) {
-        this(clusterId, clusterName, epoch, members, owners, keyspaces, DatacenterRing.unowned(keyspaces, owners.length), transition);
+        this(clusterId, clusterName, epoch, members, owners, keyspaces, DatacenterRing.unowned(keyspaces, owners.length),
+                RingTeams.NONE, transition);
     }
 
     /** @param datacenterRings one for each data center that a keyspace names, sorted by name */
@@ -71,6 +76,7 @@ public final class Topology {
             int[] owners,
             List<Keyspace> keyspaces,
             List<DatacenterRing> datacenterRings,
+            RingTeams teams,
             Transition transition) {
         this.clusterId = clusterId;
         this.clusterName = clusterName;
@@ -79,6 +85,7 @@ public final class Topology {
         this.owners = owners.clone();
         this.keyspaces = List.copyOf(keyspaces);
         this.datacenterRings = List.copyOf(datacenterRings);
+        this.teams = teams;
         this.transition = transition;
         this.onlyOwnersVote = false;
         this.catalog = ReaderCatalog.EMPTY;
@@ -94,6 +101,7 @@ public final class Topology {
         this.owners = other.owners;
         this.keyspaces = other.keyspaces;
         this.datacenterRings = other.datacenterRings;
+        this.teams = other.teams;
         this.transition = other.transition;
         this.onlyOwnersVote = onlyOwnersVote;
         this.catalog = catalog;
@@ -136,6 +144,10 @@ public final class Topology {
             throw new IllegalArgumentException("keyspaces with replicas by data center in more than " + MAX_DATACENTER_REPLICATIONS + " ways");
         }
         datacenterRings.forEach(ring -> ring.check(this));
+        if (hasTeams() && !List.copyOf(teams.byRing().keySet()).equals(ringNames())) {
+            throw new IllegalArgumentException("the rings with teams are not those of the topology");
+        }
+        teams.byRing().forEach((ring, ofRing) -> ofRing.check(partitions, id -> isOn(ring, id)));
     }
 
     /** A cluster of one, which owns everything. */
@@ -150,17 +162,40 @@ public final class Topology {
         List<DatacenterRing> nextRings = DatacenterRing.next(this, sorted, nextOwners, nextKeyspaces);
         return new Topology(
                 clusterId, clusterName, epoch + 1, sorted, nextOwners, nextKeyspaces, nextRings,
+                teams.next(sorted, nextRings.stream().collect(Collectors.toMap(DatacenterRing::datacenter, ring -> ring.ownerCount() > 0))),
                 transition.among(sorted, nextRings).withRecounts(goesOnRecounting));
     }
 
     /** The next epoch, with something else under way. */
     public Topology next(Transition nextTransition) {
-        return new Topology(clusterId, clusterName, epoch + 1, members, owners, keyspaces, datacenterRings, nextTransition);
+        return new Topology(
+                clusterId, clusterName, epoch + 1, members, owners, keyspaces, datacenterRings, teams, nextTransition);
     }
 
     /** This epoch, with something else under way. */
     public Topology with(Transition other) {
-        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, datacenterRings, other);
+        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, datacenterRings, teams, other);
+    }
+
+    /** This epoch, with other teams. */
+    Topology withTeams(RingTeams other) {
+        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, datacenterRings, other, transition);
+    }
+
+    /**
+     * This epoch, with teams and without a plan for them. Every key keeps its replicas, and the goal is the layout
+     * of a new cluster.
+     *
+     * @throws IllegalArgumentException while anything is handed over
+     */
+    public Topology regrouped() {
+        if (transition.isMoving()) {
+            throw new IllegalArgumentException("partitions are being handed over: try again when they have moved");
+        }
+        return withTeams(hasTeams()
+                ? teams.map((_, ofRing) -> ofRing.withPlan(null))
+                : RingTeams.of(ringNames().stream().collect(Collectors.toMap(
+                        ring -> ring, ring -> Teams.clockwise(members, ownersOn(ring), RingTeams.factors(keyspaces, ring).last())))));
     }
 
     /** The next epoch, in which every partition under way has been handed over. */
@@ -176,6 +211,7 @@ public final class Topology {
                 ownersAfter(),
                 keyspaces,
                 datacenterRingsAfter(),
+                transition.teamsAfter(teams),
                 transition.withMoves(List.of()));
     }
 
@@ -291,6 +327,7 @@ public final class Topology {
                 to.owners(),
                 keyspaces,
                 to.datacenterRings(),
+                to.teams(),
                 transition.withMoves(List.of()));
     }
 
@@ -333,6 +370,36 @@ public final class Topology {
         return null;
     }
 
+    /** Whether followers go by teams. Otherwise they are the owners of the next partitions. */
+    public boolean hasTeams() {
+        return !teams.byRing().isEmpty();
+    }
+
+    RingTeams teams() {
+        return teams;
+    }
+
+    /** The empty name of the ring of all members, and then the data centers that have rings. */
+    List<String> ringNames() {
+        return Stream.concat(Stream.of(Teams.RING_OF_ALL), datacenterRings.stream().map(DatacenterRing::datacenter)).toList();
+    }
+
+    /** Of each partition the index of its owner on a ring; -1 when nobody is. */
+    int[] ownersOn(String ring) {
+        return datacenterRing(ring) instanceof DatacenterRing own ? own.ownersIn(this) : owners();
+    }
+
+    /** Of each partition the members of a ring, as indexes, in order of preference. */
+    public int[][] preferences(String ring) {
+        return teams.byRing().get(ring) instanceof Teams ofRing
+                ? ofRing.preferences(members, ownersOn(ring))
+                : new PreferenceSweep(members, ownersOn(ring)).preferences();
+    }
+
+    boolean isOn(String ring, long memberId) {
+        return ring.equals(Teams.RING_OF_ALL) ? indexOf(memberId) >= 0 : isIn(memberId, ring);
+    }
+
     /** Whether there is such a member in a data center. */
     public boolean isIn(long memberId, String datacenter) {
         int index = indexOf(memberId);
@@ -370,6 +437,7 @@ public final class Topology {
                 && Arrays.equals(owners, that.owners)
                 && keyspaces.equals(that.keyspaces)
                 && datacenterRings.equals(that.datacenterRings)
+                && teams.equals(that.teams)
                 && transition.equals(that.transition);
     }
 

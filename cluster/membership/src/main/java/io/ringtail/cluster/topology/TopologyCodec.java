@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   quota, all of the above, and:
  *   at the end: flags (1): 1 if only owners vote, 2 if a catalog follows, 4 if quotas follow · [ catalog ]
  *               · [ quota (8) of each keyspace ]
+ *   in version 14, which is written when there are teams, all of the above, and at the end what {@link TeamsCodec} writes
  * </pre>
  *
  * Versions are those of the protocol between nodes. A text is a varint of its size and its
@@ -48,10 +49,11 @@ public final class TopologyCodec {
     static final int VERSION_WITHOUT_SIBLINGS = 3;
     static final int VERSION_WITHOUT_RECOUNTS = 5;
     static final int VERSION_WITHOUT_MARK = 11;
-    static final int VERSION = ProtocolVersion.OWNERS_VOTE;
+    static final int VERSION_WITHOUT_TEAMS = ProtocolVersion.OWNERS_VOTE;
+    static final int VERSION = ProtocolVersion.TEAMS;
     private static final List<Integer> VERSIONS = List.of(
             VERSION_SETTLED, VERSION_WITHOUT_DATACENTERS, VERSION_WITHOUT_SIBLINGS, VERSION_WITHOUT_RECOUNTS,
-            VERSION_WITHOUT_MARK, VERSION);
+            VERSION_WITHOUT_MARK, VERSION_WITHOUT_TEAMS, VERSION);
     /** UTF-8 of a character of Java's has at most three bytes. */
     private static final int MAX_TEXT_SIZE = 3 * Member.MAX_NAME_SIZE;
 
@@ -73,11 +75,14 @@ public final class TopologyCodec {
      * of the protocol, or a newer one, can read it.
      */
     public static int versionOf(Topology topology) {
+        if (topology.hasTeams()) {
+            return VERSION;
+        }
         if (topology.onlyOwnersVote()
                 || hasQuotas(topology)
                 || topology.catalog().version() > 0
                 || topology.transition().moves().size() > Transition.MAX_MOVES) {
-            return VERSION;
+            return VERSION_WITHOUT_TEAMS;
         }
         if (Recount.isPlanned(topology)
                 || topology.keyspaces().stream().anyMatch(keyspace -> !keyspace.eviction().equals(Eviction.NONE))) {
@@ -140,7 +145,7 @@ public final class TopologyCodec {
         if (version >= VERSION_WITHOUT_MARK) {
             out.writeBoolean(topology.transition().recounts());
         }
-        if (version == VERSION) {
+        if (version >= VERSION_WITHOUT_TEAMS) {
             boolean hasCatalog = topology.catalog().version() > 0;
             out.writeByte((topology.onlyOwnersVote() ? ONLY_OWNERS_VOTE : 0) | (hasCatalog ? HAS_CATALOG : 0)
                     | (hasQuotas(topology) ? HAS_QUOTAS : 0));
@@ -150,6 +155,9 @@ public final class TopologyCodec {
             if (hasQuotas(topology)) {
                 topology.keyspaces().forEach(keyspace -> out.writeLong(keyspace.quotaBytes()));
             }
+        }
+        if (version == VERSION) {
+            TeamsCodec.write(out, topology);
         }
     }
 
@@ -248,7 +256,7 @@ public final class TopologyCodec {
     private static Transition readTransition(
             MessageReader in, int version, List<Member> members, @Nullable List<String> rings) {
         boolean paused = in.readBoolean();
-        int movesMax = version == VERSION ? Transition.MAX_MOVES_OF_REPLACEMENT : Transition.MAX_MOVES;
+        int movesMax = version >= VERSION_WITHOUT_TEAMS ? Transition.MAX_MOVES_OF_REPLACEMENT : Transition.MAX_MOVES;
         List<Transition.Move> moves = in.readList(movesMax, _ -> rings != null
                 ? readMove(in, members, rings)
                 : new Transition.Move(in.readVarint(Topology.MAX_PARTITIONS), idAt(members, in.readVarint(Topology.MAX_MEMBERS))));
@@ -321,13 +329,14 @@ public final class TopologyCodec {
         Transition transition =
                 version == VERSION_SETTLED ? Transition.NONE : readTransition(in, version, members, ringNames);
         boolean recounts = version >= VERSION_WITHOUT_MARK && in.readBoolean();
-        int flags = version == VERSION ? in.readVarint(ONLY_OWNERS_VOTE | HAS_CATALOG | HAS_QUOTAS) : 0;
+        int flags = version >= VERSION_WITHOUT_TEAMS ? in.readVarint(ONLY_OWNERS_VOTE | HAS_CATALOG | HAS_QUOTAS) : 0;
         ReaderCatalog catalog = (flags & HAS_CATALOG) == 0 ? ReaderCatalog.EMPTY : ReaderCatalog.read(in);
         if ((flags & HAS_QUOTAS) != 0) {
             keyspaces.replaceAll(keyspace -> keyspace.withQuota(in.readLong()));
         }
-        return new Topology(clusterId, clusterName, epoch, members, owners, keyspaces, rings,
-                        transition.withRecounts(recounts))
+        Topology topology = new Topology(
+                clusterId, clusterName, epoch, members, owners, keyspaces, rings, RingTeams.NONE, transition.withRecounts(recounts));
+        return (version == VERSION ? TeamsCodec.read(in, topology) : topology)
                 .withOnlyOwnersVoting((flags & ONLY_OWNERS_VOTE) != 0)
                 .withCatalog(catalog);
     }

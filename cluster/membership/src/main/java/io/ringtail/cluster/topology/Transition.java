@@ -8,6 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +40,18 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
      * @param newOwner the id of the member that will own it; 0, on the ring of a data center that loses its last owner,
      * for nobody
      * @param ring the data center on whose ring it will; empty on the ring of all members
+     * @param followers the rest of its new team; empty in a topology without teams
      */
-    public record Move(int partition, long newOwner, String ring) {
+    public record Move(int partition, long newOwner, String ring, List<Long> followers) {
+        public Move(int partition, long newOwner, String ring) {
+            this(partition, newOwner, ring, List.of());
+        }
+
+        /** Whether a member is the new owner, or one of its followers. */
+        public boolean anyMember(LongPredicate isSo) {
+            return isSo.test(newOwner) || followers.stream().anyMatch(isSo::test);
+        }
+
         /** One on the ring of all members. */
         public Move(int partition, long newOwner) {
             this(partition, newOwner, "");
@@ -109,7 +121,7 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
 
     /** Whether a partition is being handed over to the member. */
     public boolean isReceiving(long memberId) {
-        return moves.stream().anyMatch(move -> move.newOwner() == memberId);
+        return moves.stream().anyMatch(move -> move.anyMember(id -> id == memberId));
     }
 
     /** Of what is under way, all that is about members and rings that are there. */
@@ -122,9 +134,9 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
         members.forEach(member -> datacenters.put(member.id(), member.datacenter()));
         List<Move> movesLeft = moves.stream()
                 .filter(move -> names.contains(move.ring()))
-                .filter(move -> move.ring().isEmpty()
-                        ? ids.contains(move.newOwner())
-                        : move.newOwner() == 0 || move.ring().equals(datacenters.get(move.newOwner())))
+                .filter(move -> !move.anyMember(id -> move.ring().isEmpty()
+                        ? !ids.contains(id)
+                        : id != 0 && !move.ring().equals(datacenters.get(id))))
                 .toList();
         List<Departure> departuresLeft = departures.stream()
                 .filter(departure -> ids.contains(departure.memberId()))
@@ -148,6 +160,7 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
             if (move.partition() < 0 || move.partition() >= of.partitions() || !isThere || isTwice) {
                 throw new IllegalArgumentException("no partition to be handed over, or there twice: " + move);
             }
+            Teams.check(move.followers(), id -> of.hasTeams() && of.isOn(move.ring(), id));
             last = move;
         }
         long lastMember = 0;
@@ -160,6 +173,12 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
             }
             lastMember = departure.memberId();
         }
+    }
+
+    RingTeams teamsAfter(RingTeams now) {
+        return now.map((ring, teams) -> teams.with(moves.stream()
+                .filter(move -> move.ring().equals(ring))
+                .collect(Collectors.toMap(Move::partition, Move::followers))));
     }
 
     /** The owners once all moves are made, as indexes into the topology's members. */
@@ -223,7 +242,7 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
      * others at once, and what they own already stays theirs.
      */
     private static void disinherit(Topology of, int[] owners, int[] weights) {
-        int[] surplus = PartitionAssignment.surplus(owners, weights);
+        int[] surplus = OwnerShares.surplus(owners, weights);
         for (long successor : of.transition().departures().stream().mapToLong(Departure::successor).distinct().toArray()) {
             int heir = successor == 0 ? -1 : of.indexOf(successor);
             if (heir < 0 || surplus[heir] <= 0) {

@@ -2,6 +2,7 @@ package io.ringtail.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
@@ -16,8 +17,8 @@ class PendingJoinsTest {
     }
 
     private static PendingJoins joining(long id) {
-        PendingJoins joins = new PendingJoins(_ -> true, _ -> true);
-        assertThat(joins.add(member(id), decided -> {})).isTrue();
+        PendingJoins joins = new PendingJoins(_ -> true, _ -> true, _ -> false);
+        assertThat(joins.add(member(id), ProtocolVersion.LATEST, decided -> {})).isTrue();
         return joins;
     }
 
@@ -32,30 +33,47 @@ class PendingJoinsTest {
         assertThat(next.owners()).contains(0, 1, 2);
     }
 
+    private static Topology afterJoin(Topology now, int version, boolean isEmpty) {
+        PendingJoins joins = new PendingJoins(_ -> false, _ -> true, _ -> true);
+        joins.add(member(9), version, _ -> {});
+        return joins.next(now, isEmpty);
+    }
+
+    @Test
+    void aJoinBringsTeamsOnlyIfThatIsFreeAndTheNewcomerKnowsThem() {
+        List<Member> members = List.of(member(1), member(2), member(3), member(4));
+        Topology four = new Topology(1, "c", 5, members, new int[8], List.of(Keyspace.DEFAULT)).placed();
+
+        assertThat(afterJoin(two().placed(), ProtocolVersion.TEAMS, false).hasTeams()).isTrue();
+        assertThat(afterJoin(four, ProtocolVersion.TEAMS, true).hasTeams()).isTrue();
+        assertThat(afterJoin(four, ProtocolVersion.TEAMS, false).hasTeams()).isFalse();
+        assertThat(afterJoin(four, ProtocolVersion.TEAMS - 1, true).hasTeams()).isFalse();
+    }
+
     private static Member atAddressOf(long id, long other) {
         return new Member(id, "h" + other, 1, 1, 1, "");
     }
 
     @Test
     void ofTwoNewcomersAtOneAddressOnlyTheLaterOneGetsIn() {
-        PendingJoins joins = new PendingJoins(_ -> true, _ -> true);
-        joins.add(atAddressOf(9, 2), _ -> {});
-        joins.add(atAddressOf(8, 2), _ -> {});
+        PendingJoins joins = new PendingJoins(_ -> true, _ -> true, _ -> false);
+        joins.add(atAddressOf(9, 2), ProtocolVersion.LATEST, _ -> {});
+        joins.add(atAddressOf(8, 2), ProtocolVersion.LATEST, _ -> {});
         assertThat(joins.next(two().placed(), false).members()).extracting(Member::id).containsExactly(1L, 2L, 8L);
     }
 
     @Test
     void aLateRequestOfADeadNodeDoesNotUnseatItsLivingNamesake() {
-        PendingJoins joins = new PendingJoins(_ -> false, _ -> true);
-        joins.add(atAddressOf(9, 2), _ -> {});
+        PendingJoins joins = new PendingJoins(_ -> false, _ -> true, _ -> false);
+        joins.add(atAddressOf(9, 2), ProtocolVersion.LATEST, _ -> {});
         assertThat(joins.next(two(), false)).isNull();
     }
 
     @Test
     void aNewcomerInheritsWhatItsNamesakeWasToInherit() {
         Topology now = two().next(Transition.NONE.withDeparture(1, 2));
-        PendingJoins joins = new PendingJoins(_ -> true, _ -> true);
-        joins.add(atAddressOf(9, 2), _ -> {});
+        PendingJoins joins = new PendingJoins(_ -> true, _ -> true, _ -> false);
+        joins.add(atAddressOf(9, 2), ProtocolVersion.LATEST, _ -> {});
         Topology next = joins.next(now, false);
         assertThat(next.members()).extracting(Member::id).containsExactly(1L, 9L);
         assertThat(next.transition().departures()).containsExactly(new Transition.Departure(1, 9));
@@ -64,9 +82,9 @@ class PendingJoinsTest {
     @Test
     void besideOlderMembersNewcomersComeOneAtATime() {
         Topology now = two().placed();
-        PendingJoins joins = new PendingJoins(_ -> false, _ -> false);
-        joins.add(member(3), _ -> {});
-        joins.add(member(4), _ -> {});
+        PendingJoins joins = new PendingJoins(_ -> false, _ -> false, _ -> false);
+        joins.add(member(3), ProtocolVersion.LATEST, _ -> {});
+        joins.add(member(4), ProtocolVersion.LATEST, _ -> {});
         Topology next = joins.next(now, false);
         assertThat(next.members()).extracting(Member::id).containsExactly(1L, 2L, 3L);
         joins.answerProposed(next);

@@ -108,7 +108,7 @@ class ReplicaBalanceTest {
      * What each member should hold: by weight among those of its rack; of the racks, each by the weight of its members,
      * but none more than one replica of everything. Written apart from what is tested.
      */
-    private static double[] fairShares(Topology topology) {
+    static double[] fairShares(Topology topology) {
         Map<String, Double> weights = new TreeMap<>();
         List<Member> members = topology.members();
         for (Member member : members) {

@@ -39,11 +39,16 @@ final class Nearness {
 
     /** The nearer the less; this node itself is nearer than any other. */
     double cost(Ring ring, long memberId) {
+        return cost(ring, memberId, 1);
+    }
+
+    /** @param advantage the member's answers count as so many times faster */
+    double cost(Ring ring, long memberId, double advantage) {
         if (memberId == selfId) {
             return -1;
         }
         boolean isFar = ring.datacenters().areSeveral() && ring.datacenterOf(selfId) != ring.datacenterOf(memberId);
-        return latency.meanNanos(memberId) + (isCold(memberId) ? COLD_NANOS : 0) + (isFar ? FAR_NANOS : 0);
+        return latency.meanNanos(memberId) / advantage + (isCold(memberId) ? COLD_NANOS : 0) + (isFar ? FAR_NANOS : 0);
     }
 
     private boolean isCold(long memberId) {

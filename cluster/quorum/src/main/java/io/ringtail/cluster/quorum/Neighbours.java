@@ -1,22 +1,31 @@
 package io.ringtail.cluster.quorum;
 
+import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The members of the ring as one loop sees them in this turn, by their index in the topology, which is what preference
- * lists name: looked up once a turn and not once for each key. Confined to the loop.
+ * lists name: looked up once a turn and not once for each key. Only members that the turn asks about are looked up, so a
+ * turn costs the same in a cluster of any size. Confined to the loop.
  */
 final class Neighbours {
+    /** The own first follower is asked until it is this much slower than another. So each node confirms for one other. */
+    private static final double FOLLOWER_ADVANTAGE = 2;
+
     private final long selfId;
     private final Reachability reachability;
     private final Nearness nearness;
     private final Outboxes outboxes;
     private @Nullable Ring ring;
     private boolean current;
-    private boolean reachesAll;
+    private int followerIndex = -1;
+    /** By member, the number of the look at which it was last looked up. */
+    private int[] lookedAt = new int[0];
     private int looks;
     private int selfIndex = -1;
     private int datacenter;
@@ -45,6 +54,7 @@ final class Neighbours {
             ring = of;
             reachable = new boolean[count];
             costs = new double[count];
+            lookedAt = new int[count];
             outboxByIndex = new Outbox[count];
             selfIndex = -1;
             for (int i = 0; i < count; i++) {
@@ -54,17 +64,34 @@ final class Neighbours {
                     selfIndex = i;
                 }
             }
-        }
-        reachesAll = true;
-        for (int i = 0; i < count; i++) {
-            long id = members.get(i).id();
-            reachable[i] = i == selfIndex || reachability.isReachable(id);
-            reachesAll &= reachable[i];
-            costs[i] = nearness.cost(of, id);
+            followerIndex = firstFollower(of);
         }
         datacenter = of.datacenterOf(selfId);
         current = true;
         looks++;
+    }
+
+    /** -1 where all members hold all keys: there two nodes that ask each other share their socket writes. */
+    private int firstFollower(Ring of) {
+        Keyspace keyspace = of.topology().keyspaces().getFirst();
+        boolean isLarge = of.topology().hasTeams() && of.topology().members().size() > keyspace.replicationFactor();
+        for (int partition = 0; isLarge && partition < of.topology().partitions(); partition++) {
+            ReplicaSet replicas = of.replicasOf(keyspace, partition);
+            if (replicas.countBefore() > 1 && replicas.preference()[0] == selfIndex) {
+                return replicas.preference()[1];
+            }
+        }
+        return -1;
+    }
+
+    private void lookUp(int index) {
+        if (lookedAt[index] != looks) {
+            lookedAt[index] = looks;
+            Ring of = Objects.requireNonNull(ring);
+            long id = of.topology().members().get(index).id();
+            reachable[index] = index == selfIndex || reachability.isReachable(id);
+            costs[index] = nearness.cost(of, id, index == followerIndex ? FOLLOWER_ADVANTAGE : 1);
+        }
     }
 
     /** Another number each time that any of this may have changed. */
@@ -77,15 +104,12 @@ final class Neighbours {
         current = false;
     }
 
-    boolean reachesAll() {
-        return reachesAll;
-    }
-
     boolean isSelf(int index) {
         return index == selfIndex;
     }
 
     boolean isReachable(int index) {
+        lookUp(index);
         return reachable[index];
     }
 
@@ -96,6 +120,7 @@ final class Neighbours {
 
     /** By how near the member is. */
     double cost(int index) {
+        lookUp(index);
         return costs[index];
     }
 

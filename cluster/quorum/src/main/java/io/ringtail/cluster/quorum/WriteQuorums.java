@@ -28,11 +28,6 @@ final class WriteQuorums {
         Ring ring = node.ringView().ring();
         Keyspace keyspace = keyspaceOf(ring, key);
         neighbours.of(ring);
-        if (neighbours.reachesAll()
-                && !keyspace.replication().isPerDatacenter()
-                && ConsistencyLevel.QUORUM.equals(level == null ? keyspace.writeLevel() : level)) {
-            return;
-        }
         ReplicaSet replicas = ring.replicas(keyspace, key.token());
         Requirement requirement = requirement(ring, keyspace, level, replicas);
         if (keyspace.sloppy()) {

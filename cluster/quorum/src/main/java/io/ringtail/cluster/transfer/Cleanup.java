@@ -165,8 +165,11 @@ public final class Cleanup {
             coming.add(Ring.of(Recount.begun(topology)));
         }
         int self = topology.indexOf(selfId);
-        TokenRanges awaited = foreign(ring, (keyspace, partition) ->
-                coming.stream().anyMatch(later -> later.replicasOf(keyspace, partition).contains(self)));
+        // In the steps of a new layout a node receives about its whole share again, so it makes room before each step.
+        boolean makesRoom = !next.isEmpty() && topology.hasTeams() && IntStream.range(0, topology.partitions())
+                .anyMatch(partition -> coming.getFirst().receives(selfId, partition));
+        TokenRanges awaited = foreign(ring, (keyspace, partition) -> (makesRoom && !keyspace.sloppy())
+                || coming.stream().anyMatch(later -> later.replicasOf(keyspace, partition).contains(self)));
         return new Duty(ring.epoch(), isMoving, foreign(ring, (_, _) -> true), awaited);
     }
 

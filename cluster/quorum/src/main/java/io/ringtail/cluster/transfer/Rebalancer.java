@@ -279,7 +279,7 @@ public final class Rebalancer {
         List<Transition.Move> moves = Steps.next(to, cluster.liveness()::isDown, cluster::isUnderstood);
         if (!moves.isEmpty()) {
             if (areAllClean(topology)) {
-                propose(topology, topology.next(transition.withMoves(moves)));
+                propose(topology, to.begun(moves));
             }
             return;
         }

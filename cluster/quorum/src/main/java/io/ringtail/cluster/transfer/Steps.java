@@ -21,6 +21,7 @@ final class Steps {
     /**
      * A member that is replaced, or removed while it is down, gives up all its partitions in one step. Between two
      * steps it and its heir could be two of the three replicas of a key, and one more lost disk would lose that key.
+     * Teams that change their size do so in one step, too.
      */
     static List<Transition.Move> next(TransitionGoal to, LongPredicate isDown, Predicate<Topology> isUnderstood) {
         Topology topology = to.topology();
@@ -30,16 +31,17 @@ final class Steps {
                 .filter(move -> move.newOwner() != 0 || !needed.contains(move.ring()))
                 .toList();
         boolean isAtOnce = all.size() <= Transition.MAX_MOVES_OF_REPLACEMENT
-                && topology.transition().departures().stream()
-                        .anyMatch(each -> each.successor() != 0 || isDown.test(each.memberId()))
-                && isUnderstood.test(topology.next(topology.transition().withMoves(all)));
+                && (to.resizesTeams()
+                        || topology.transition().departures().stream()
+                                .anyMatch(each -> each.successor() != 0 || isDown.test(each.memberId())))
+                && isUnderstood.test(to.begun(all));
         return isAtOnce ? all : all.subList(0, Math.min(all.size(), Transition.MAX_MOVES));
     }
 
-    /** Whether a new owner is down, and keys lack a quorum that their old replicas alone would have. */
+    /** Whether a new owner or follower is down, and keys lack a quorum that their old replicas alone would have. */
     static boolean aDeadOwnerCostsAQuorum(Ring ring, LongPredicate isDown) {
         Topology topology = ring.topology();
-        if (topology.transition().moves().stream().noneMatch(move -> isDown.test(move.newOwner()))) {
+        if (topology.transition().moves().stream().noneMatch(move -> move.anyMember(isDown))) {
             return false;
         }
         for (Keyspace keyspace : topology.keyspaces()) {

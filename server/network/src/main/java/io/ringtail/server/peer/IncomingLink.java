@@ -28,11 +28,18 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
 
     private @Nullable OutgoingLink partner;
 
+    /** Since the last {@link #tick}. */
+    private boolean wasAsked;
+
+    /** When the peer's control link last answered, by the loop's pulse. */
+    private long runningMillis;
+
     IncomingLink(LoopLinks links, PeerSocket socket, long memberId, int version) {
         this.links = links;
         this.socket = socket;
         this.memberId = memberId;
         this.version = version;
+        runningMillis = links.pulseMillis();
     }
 
     @Override
@@ -130,13 +137,21 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
             send(links.linkMessage(Frames.PONG, Frames.longAt(bytes, offset + 1)), 0, size);
             return;
         }
+        wasAsked = true;
         TransportListener listener = links.listener();
         listener.request(this, bytes, offset, size);
     }
 
-    /** The connecting side pings when there is nothing else to say: one that is silent for long is gone. */
+    /** The connecting side pings when there is nothing else to say: one that is silent for long rests, or is gone. */
     void tick() {
-        if (socket.unexplainedSilenceMillis() > 2L * links.network().options().closeAfterMillis()
+        if (wasAsked && links.outgoing(memberId) instanceof OutgoingLink own && own.isLasting()) {
+            own.noteUse();
+        }
+        wasAsked = false;
+        runningMillis = links.network().isRunning(memberId) ? links.pulseMillis() : runningMillis;
+        long limitMillis = 2L * links.network().options().closeAfterMillis();
+        boolean mayRest = version >= ProtocolVersion.RESTING_LINKS && links.pulseMillis() - runningMillis < limitMillis;
+        if (socket.unexplainedSilenceMillis() > limitMillis + (mayRest ? Rest.MILLIS_MAX : 0)
                 && socket.channel().config().isAutoRead()) {
             socket.fail("nothing was heard of it for " + socket.silentMillis() + " ms");
         }

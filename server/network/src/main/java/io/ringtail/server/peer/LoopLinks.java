@@ -271,6 +271,15 @@ public final class LoopLinks implements Transport {
         }
     }
 
+    /** See {@link Rest}. */
+    boolean watches() {
+        return control || network.isFirst(this);
+    }
+
+    int peerCount() {
+        return outgoing.size();
+    }
+
     @Nullable
     OutgoingLink outgoing(long memberId) {
         return outgoing.get(memberId);

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One loop's link to another node: connects, connects again when that failed or the connection broke, and pings when
- * nothing is heard.
+ * nothing is heard, unless it {@linkplain Rest rests}.
  *
  * <p>Made by {@link LoopLinks}, for each member and for nodes that were contacted by address. Confined to the loop.
  *
@@ -45,6 +45,8 @@ final class OutgoingLink implements PeerSocket.User {
     private final LoopLinks links;
     private final PeerMetrics.Link counts;
     final long memberId;
+    private final Rest rest = new Rest();
+    private long doubtsSeen;
     private String host;
     private int port;
     /** Whether it is kept up; else it ends with its connection. */
@@ -89,6 +91,10 @@ final class OutgoingLink implements PeerSocket.User {
 
     boolean isUp() {
         return socket != null;
+    }
+
+    boolean isResting() {
+        return rest.lasts(links.pulseMillis());
     }
 
     boolean isRemoved() {
@@ -180,6 +186,7 @@ final class OutgoingLink implements PeerSocket.User {
         pingMillis = links.pulseMillis();
         usedMillis = pingMillis;
         aliveMillis = NEVER;
+        rest.end();
         links.network().unreached().isOver(noLink());
         log("link to {} is up", connected);
         name = ThreadLocalRandom.current().nextLong() | 1;
@@ -238,8 +245,14 @@ final class OutgoingLink implements PeerSocket.User {
             counts.overflows.increment();
             return false;
         }
-        usedMillis = links.pulseMillis();
+        noteUse();
         return connected.queue(message, offset, size, isUnhurried);
+    }
+
+    /** This loop asks the peer something, or the peer asks this loop. So its silence has to be noticed soon. */
+    void noteUse() {
+        usedMillis = links.pulseMillis();
+        rest.end();
     }
 
     void echo(long incomingName) {
@@ -296,6 +309,10 @@ final class OutgoingLink implements PeerSocket.User {
             links.listener().reply(memberId, bytes, offset, size);
         } else if (size == Frames.PING_SIZE) {
             counts.roundTripNanos = Math.max(1, System.nanoTime() - Frames.longAt(bytes, offset + 1));
+            if (lasting && version >= ProtocolVersion.RESTING_LINKS) {
+                int restMillis = Rest.millis(links.watches(), links.peerCount(), PING_MILLIS);
+                rest.maybeBegin(links.pulseMillis(), usedMillis, restMillis);
+            }
         } else {
             throw new FrameException("a pong of " + size + " bytes");
         }
@@ -304,6 +321,7 @@ final class OutgoingLink implements PeerSocket.User {
     void tick() {
         PeerSocket connected = socket;
         if (connected == null) {
+            counts.doubts.incrementAndGet();
             retry();
             return;
         }
@@ -311,6 +329,7 @@ final class OutgoingLink implements PeerSocket.User {
             connected.fail("the cluster has gone beyond version " + version + " of the protocol, which it speaks");
             return;
         }
+        restOrWake(connected);
         long silentMillis = connected.silentMillis();
         if (links.isControl()) {
             links.network().noteRunning(memberId, !isOverdue(silentMillis));
@@ -337,6 +356,20 @@ final class OutgoingLink implements PeerSocket.User {
             connected.queue(links.linkMessage(Frames.PING, System.nanoTime()), 0, Frames.PING_SIZE);
         }
         connected.tick();
+    }
+
+    /** A link that wakes takes a part of the other link's silence for its own, so that it misses a dead peer sooner. */
+    private void restOrWake(PeerSocket connected) {
+        long doubts = counts.doubts.get();
+        if (!isResting()) {
+            doubts = connected.silentMillis() >= Rest.DOUBT_MILLIS ? counts.doubts.incrementAndGet() : doubts;
+        } else if (doubts == doubtsSeen) {
+            connected.excuseSilence(0);
+        } else {
+            rest.end();
+            connected.excuseSilence(Math.min(Rest.DOUBT_MILLIS - PING_MILLIS, links.network().options().timeoutMillis() / 2));
+        }
+        doubtsSeen = doubts;
     }
 
     // ---- the end

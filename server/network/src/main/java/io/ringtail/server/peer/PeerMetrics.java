@@ -3,6 +3,7 @@ package io.ringtail.server.peer;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -42,6 +43,9 @@ public final class PeerMetrics {
         public volatile long roundTripNanos;
         /** How far its clock was ahead of ours at the last handshake. */
         public volatile long clockAheadMillis;
+
+        /** How often a loop has found its link to the peer silent or broken: see {@link Rest}. */
+        final AtomicLong doubts = new AtomicLong();
     }
 
     /** Why nodes cannot be reached. */

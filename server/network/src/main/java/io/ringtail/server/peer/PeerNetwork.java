@@ -255,6 +255,10 @@ public final class PeerNetwork implements Links {
         }
     }
 
+    boolean isFirst(LoopLinks ofLoop) {
+        return data.getFirst().equals(ofLoop);
+    }
+
     boolean isRunning(long memberId) {
         return running.contains(memberId);
     }

@@ -9,6 +9,7 @@ import io.ringtail.server.loop.Sockets;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -424,6 +425,21 @@ class PeerNetworkTest {
         assertThat(a.counts(2).roundTripNanos).isPositive();
         assertThat(a.data.getFirst().events).containsExactly("up 2");
         assertThat(a.control.isResponsive(3)).isFalse();
+    }
+
+    @Test
+    void unusedLinksOfEventLoopsRestAndStillMissAPeerThatFallsSilent() {
+        PeerNode a = node(1, 8);
+        PeerNode b = node(2, 8);
+        PeerNode.introduce(a, b);
+        awaitUp(a, b);
+
+        await().until(() -> a.data.stream().skip(1).allMatch(desk -> desk.on(() -> desk.links.outgoing(2).isResting())));
+        assertThat(List.of(a.control, a.data.getFirst())).noneMatch(desk -> desk.on(() -> desk.links.outgoing(2).isResting()));
+        assertThat(a.data).allMatch(desk -> desk.isResponsive(2));
+
+        b.network.faults().cut(1);
+        await().atMost(Duration.ofMillis(Rest.MILLIS_MAX / 2)).until(() -> a.data.stream().noneMatch(desk -> desk.isResponsive(2)));
     }
 
     @Test

@@ -100,35 +100,19 @@ import org.jspecify.annotations.Nullable;
 final class RunningNode implements SimulatedNode {
     private static final Path DIRECTORY = Path.of("/ringtail");
     private static final int CLIENT_PORT = 6379;
-    private static final int PARTITIONS = 16;
-    /** So few that sets become more than one record. */
-    private static final int HELD_ELEMENTS_MAX = 3;
-
-    /** So few that some of the clients' commands go in chunks. */
-    private static final int ENTRY_CHANGES_MAX = 4;
-
-    /** So few that copies of small collections are long commands. */
-    private static final int LONG_COUNT = 6;
-
     private static final int STAGED_BYTES_STEP = 700;
-    private static final int MEMTABLE_BYTES = 64 << 10;
-
-    /** Resident collections get twice as much. With the least they are evicted all the time. */
-    private static final int[] CACHE_BYTES = {4 << 10, 64 << 10, 64 << 10};
-
-    private static final int SEGMENT_BYTES = 64 << 10;
     private static final int TIMEOUT_MILLIS = 1_500;
     private static final HintOptions HINTS = HintOptions.of(64 << 20, 3_600_000, 64 << 20);
     private static final HintOptions NO_HINTS = HintOptions.of(0, 3_600_000, 64 << 20);
-    private static final RepairOptions REPAIR = new RepairOptions(10, 64 << 20, 1_000, 1_000);
-    private static final RepairOptions NO_REPAIR =
-            // Where nothing but hints mends, no hint is refused because the books are closed.
-            REPAIR.withPace(64 << 20, 0).withGrace(60_000);
+
+    /** Where nothing but hints mends, no hint is refused because the books are closed. */
+    private static final long GRACE_WITHOUT_REPAIR_MILLIS = 60_000;
 
     private static final long MAINTENANCE_MILLIS = 100;
     private static final int MAINTENANCE_STEPS_MAX = 20;
 
     private final NodeFactory.Setup setup;
+    private final NodeSizes sizes;
     private final SimulatedMachine machine;
     private final SimulatedLoop controlLoop;
     private final SimulatedTransport controlTransport;
@@ -145,20 +129,22 @@ final class RunningNode implements SimulatedNode {
     private String fingerprint = "";
 
     RunningNode(
-            NodeFactory.Setup setup, NodeWaits waits, Map<Integer, Integer> reachedVersions,
+            NodeFactory.Setup setup, NodeWaits waits, NodeSizes sizes, Map<Integer, Integer> reachedVersions,
             Supplier<IndexHome> indexes)
             throws IOException {
         this.setup = setup;
+        this.sizes = sizes;
         this.machine = setup.machine();
         if (!setup.flaws().isEmpty()) {
             machine.world().witnesses().mute();
         }
         controlLoop = machine.newLoop("control");
+        int cacheBytes = sizes.cacheBytes().get(machine.random().nextInt(sizes.cacheBytes().size()));
         StoreOptions options = StoreOptions.of(DIRECTORY)
                 .withFileSystem(machine.disk())
                 .withSyncPolicy(setup.program().syncPolicy())
                 .withCompression(Compression.NONE)
-                .withSizes(MEMTABLE_BYTES, CACHE_BYTES[machine.random().nextInt(CACHE_BYTES.length)], MEMTABLE_BYTES, SEGMENT_BYTES)
+                .withSizes(sizes.bufferBytes(), cacheBytes, sizes.bufferBytes(), sizes.bufferBytes())
                 .withTombstoneRule(TombstoneRule.KEEP)
                 .withMemtableAge(waits.memtableAgeMillis())
                 .withCores(setup.dataLoops())
@@ -172,9 +158,11 @@ final class RunningNode implements SimulatedNode {
         hints = openHints(options);
         reader = store.session();
         controlTransport = machine.world().network().open(controlLoop, 0, store.nodeId(), new NodeDialect(this::node));
-        RepairOptions repair = setup.mending().repairs() ? REPAIR.withGrace(waits.graceMillis()) : NO_REPAIR;
+        RepairOptions repair = setup.mending().repairs()
+                ? sizes.repair().withGrace(waits.graceMillis())
+                : sizes.repair().withPace(sizes.repair().bytesPerSecond(), 0).withGrace(GRACE_WITHOUT_REPAIR_MILLIS);
         QuorumOptions quorums = new QuorumOptions(TIMEOUT_MILLIS, TIMEOUT_MILLIS, NodeClients.PENDING_BYTES_MAX,
-                MemoryBudget.UNLIMITED, ENTRY_CHANGES_MAX, setup.flaws());
+                MemoryBudget.UNLIMITED, sizes.entryChangesMax(), setup.flaws());
         node = new ClusterNode(
                 new NodeOptions(
                         quorums,
@@ -182,7 +170,7 @@ final class RunningNode implements SimulatedNode {
                         repair,
                         waits.driftMaxMillis(),
                         NodeOptions.DEFAULT_STREAM_BYTES_PER_SECOND,
-                        HELD_ELEMENTS_MAX,
+                        sizes.heldElementsMax(),
                         setup.program().protocolVersion()),
                 new ClusterNode.Place(
                         store,
@@ -249,7 +237,7 @@ final class RunningNode implements SimulatedNode {
     /** From run to run a spill takes all elements of a long command, most of them, or those of large ones only. */
     private BulkOptions bulkOptions() {
         int stagedBytesMax = STAGED_BYTES_STEP * Math.floorMod(machine.world().seed() / 2, 4);
-        return new BulkOptions(LONG_COUNT, BulkOptions.DEFAULT.longBytes(), stagedBytesMax, setup.flaws());
+        return new BulkOptions(sizes.longCount(), BulkOptions.DEFAULT.longBytes(), stagedBytesMax, setup.flaws());
     }
 
     ClusterNode node() {
@@ -307,7 +295,7 @@ final class RunningNode implements SimulatedNode {
         MembershipSettings settings = new MembershipSettings(
                 "simulated",
                 new Member(store.nodeId(), machine.host(), SimulatedMachine.NODE_PORT, CLIENT_PORT, 1, "", datacenter()),
-                PARTITIONS,
+                sizes.partitions(),
                 setup.keyspaces(),
                 setup.contacts().stream().map(host -> new Seed(host, SimulatedMachine.NODE_PORT)).toList(),
                 setup.flaws());
@@ -364,7 +352,10 @@ final class RunningNode implements SimulatedNode {
             }
             List<Member> members = new ArrayList<>(now.members());
             members.set(index, members.get(index).withWeight(weight));
-            return now.next(members, now.owners(), now.keyspaces());
+            Topology next = now.next(members, now.owners(), now.keyspaces());
+            // A cluster that began with older programs is regrouped by the first such change after its upgrade.
+            boolean regroups = !now.hasTeams() && !now.transition().isMoving() && node.allSpeak(ProtocolVersion.TEAMS);
+            return regroups ? next.regrouped() : next;
         });
     }
 

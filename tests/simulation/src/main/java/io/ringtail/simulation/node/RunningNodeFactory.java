@@ -20,19 +20,25 @@ public final class RunningNodeFactory implements NodeFactory {
     private final Map<Integer, IndexHome> indexes = new HashMap<>();
 
     private final NodeWaits waits;
+    private final NodeSizes sizes;
 
     public RunningNodeFactory() {
         this(NodeWaits.YOUNG);
     }
 
     public RunningNodeFactory(NodeWaits waits) {
+        this(waits, NodeSizes.TINY);
+    }
+
+    public RunningNodeFactory(NodeWaits waits, NodeSizes sizes) {
         this.waits = waits;
+        this.sizes = sizes;
     }
 
     @Override
     public SimulatedNode create(Setup setup) {
         try {
-            return new RunningNode(setup, waits, reachedVersions,
+            return new RunningNode(setup, waits, sizes, reachedVersions,
                     () -> indexes.computeIfAbsent(setup.machine().index(), _ -> IndexHome.inMemory()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -161,13 +161,17 @@ final class SimulatedLink {
             CRC32C checksum = new CRC32C();
             checksum.update(batch.bytes);
             world.trace(checksum.getValue());
-            network.sent(batch.ends.size(), size);
+            network.sent(from.loop().machine(), to.loop().machine(), batch.ends.size(), size);
             if (broken) {
                 return;
             }
             underWayBytes += size;
-            lastArrivalNanos =
-                    Math.max(lastArrivalNanos, network.arrivalNanos(from.loop().machine(), to.loop().machine()));
+            long arrivalNanos = network.arrivalNanos(from.loop().machine(), to.loop().machine());
+            if (world.costs() instanceof TurnCosts costs) {
+                from.loop().work(costs.socketNanos());
+                arrivalNanos += from.loop().busyNanos();
+            }
+            lastArrivalNanos = Math.max(lastArrivalNanos, arrivalNanos);
             to.loop().arrive(lastArrivalNanos - world.nowNanos(), () -> arrive(batch));
         }
 
@@ -196,6 +200,9 @@ final class SimulatedLink {
 
         private void deliver(Batch batch) {
             underWayBytes -= batch.bytes.length;
+            if (world.costs() instanceof TurnCosts costs) {
+                to.loop().work(costs.socketNanos() + batch.ends.size() * costs.messageNanos());
+            }
             int start = 0;
             for (int end : batch.ends) {
                 if (this == requests) {

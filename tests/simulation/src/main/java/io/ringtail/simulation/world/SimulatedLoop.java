@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 /**
  * A thread of a machine, as one life of the machine knows it: each event that belongs to it is a turn, at whose end
  * what the turn has sent goes out together. Once the machine has crashed nothing of this loop ever runs again; the next
- * life makes new ones.
+ * life makes new ones. In a world with {@link TurnCosts}, all events that have come while it was busy are one turn.
  *
  * <p>Confined to the world's thread, as everything is.
  */
@@ -32,6 +32,7 @@ public final class SimulatedLoop implements Loop {
     private final int life;
     private final RandomGenerator random;
     private final List<Runnable> turnEnds = new ArrayList<>();
+    private final List<Runnable> arrived = new ArrayList<>();
     private long freeAtNanos;
     private int offloaded;
     private boolean inTurn;
@@ -88,12 +89,12 @@ public final class SimulatedLoop implements Loop {
 
     @Override
     public void execute(Runnable task) {
-        world.onLoop(this, world.nowNanos() + HANDOVER_NANOS, task);
+        arrive(HANDOVER_NANOS, task);
     }
 
     @Override
     public void schedule(Runnable task, long delayMillis) {
-        world.onLoop(this, world.nowNanos() + delayMillis * NANOS_PER_MILLI, task);
+        arrive(delayMillis * NANOS_PER_MILLI, task);
     }
 
     /**
@@ -101,7 +102,31 @@ public final class SimulatedLoop implements Loop {
      * client's request.
      */
     public void arrive(long delayNanos, Runnable task) {
-        world.onLoop(this, world.nowNanos() + delayNanos, task);
+        if (world.costs() == null) {
+            world.onLoop(this, world.nowNanos() + delayNanos, task);
+        } else {
+            world.besideLoop(this, world.nowNanos() + delayNanos, () -> gather(task));
+        }
+    }
+
+    private void gather(Runnable task) {
+        arrived.add(task);
+        if (arrived.size() == 1) {
+            world.onLoop(this, world.nowNanos(), () -> {
+                arrived.forEach(Runnable::run);
+                arrived.clear();
+            });
+        }
+    }
+
+    /** Makes the present turn so much longer. */
+    public void work(long nanos) {
+        freeAtNanos = Math.max(freeAtNanos, world.nowNanos()) + nanos;
+    }
+
+    /** How long the work of the present turn still takes. */
+    public long busyNanos() {
+        return Math.max(0, freeAtNanos - world.nowNanos());
     }
 
     @Override

@@ -44,6 +44,8 @@ public final class SimulatedNetwork {
     /** What is added to the latency, at most, of a pair (from, to). */
     private final Map<Integer, Long> slowness = new HashMap<>();
 
+    private final long[] handledMessages = new long[(int) MEMBERS_MAX];
+
     private double duplicateProbability;
     private IntPredicate mayBeDuplicated = type -> false;
     private Loss loss = (from, to, type) -> false;
@@ -110,7 +112,7 @@ public final class SimulatedNetwork {
     /** When something sent now arrives. */
     long arrivalNanos(SimulatedMachine from, SimulatedMachine to) {
         long latency = MIN_LATENCY_NANOS + random.nextLong(JITTER_NANOS);
-        if (random.nextInt(HELD_UP_ONE_IN) == 0) {
+        if (world.costs() == null && random.nextInt(HELD_UP_ONE_IN) == 0) {
             latency += random.nextLong(HELD_UP_NANOS);
         }
         Long slow = slowness.isEmpty() ? null : slowness.get(pair(from, to));
@@ -120,7 +122,9 @@ public final class SimulatedNetwork {
         return world.nowNanos() + latency;
     }
 
-    void sent(int messageCount, int byteCount) {
+    void sent(SimulatedMachine from, SimulatedMachine to, int messageCount, int byteCount) {
+        handledMessages[from.index()] += messageCount;
+        handledMessages[to.index()] += messageCount;
         traffic = new Traffic(traffic.messages + messageCount, traffic.batches + 1, traffic.bytes + byteCount);
     }
 
@@ -131,6 +135,11 @@ public final class SimulatedNetwork {
 
     public Traffic traffic() {
         return traffic;
+    }
+
+    /** Those that a machine has sent, and those that it was sent. */
+    public long messagesHandledBy(SimulatedMachine machine) {
+        return handledMessages[machine.index()];
     }
 
     // ---- bad luck

@@ -32,6 +32,7 @@ public final class SimulatedWorld {
     }
 
     private final long seed;
+    private final @Nullable TurnCosts costs;
     private final Witnesses witnesses = Witnesses.beginRun();
     private final SplittableRandom random;
     private final PriorityQueue<Event> events = new PriorityQueue<>(1024);
@@ -42,7 +43,14 @@ public final class SimulatedWorld {
     private long eventsRun;
     private long trace;
 
+    /** Work takes no time, so each event is a turn of its own. */
     public SimulatedWorld(long seed) {
+        this(seed, null);
+    }
+
+    /** @param costs given for counts: turns batch, and the network holds nothing up */
+    public SimulatedWorld(long seed, @Nullable TurnCosts costs) {
+        this.costs = costs;
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         this.network = new SimulatedNetwork(this);
@@ -50,6 +58,10 @@ public final class SimulatedWorld {
 
     public Witnesses witnesses() {
         return witnesses;
+    }
+
+    @Nullable TurnCosts costs() {
+        return costs;
     }
 
     public long seed() {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -24,6 +25,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.util.SafeEncoder;
 
 /**
  * Upgrades a running cluster of a released program to this one, node by node and under load, as {@code
@@ -35,14 +37,16 @@ import redis.clients.jedis.exceptions.JedisException;
  */
 final class UpgradeSoak {
     private static final int NODES = 3;
+    private static final int REGROUPED_NODES = 5;
+    private static final int SPREAD_KEYS = 2000;
     private static final int ROUNDS_PER_PHASE = 300;
 
     @TempDir
     Path directory;
 
-    private final int[] ports = FreePorts.several(NODES + 1);
-    private final int[] nodePorts = FreePorts.several(NODES + 1);
-    private final ServerProcess[] servers = new ServerProcess[NODES + 1];
+    private final int[] ports = FreePorts.several(REGROUPED_NODES);
+    private final int[] nodePorts = FreePorts.several(REGROUPED_NODES);
+    private final ServerProcess[] servers = new ServerProcess[REGROUPED_NODES];
     private final List<Ledger> ledgers = new ArrayList<>();
     private String password = "";
 
@@ -95,6 +99,50 @@ final class UpgradeSoak {
             }
         }
         assertRefusedBy(checkout);
+    }
+
+    /** With more nodes than replicas, data have to move. The last release stands for all. */
+    @Test
+    void fiveUpgradedNodesAreRegroupedUnderLoad() throws IOException {
+        Path checkout =
+                Path.of(List.of(System.getProperty("ringtail.releases", "").split(":", -1))
+                        .getLast());
+        for (int node = 0; node < REGROUPED_NODES; node++) {
+            servers[node] = ServerProcess.launchFrom(checkout, ports[node], data(node), options(node));
+        }
+        awaitWhole(REGROUPED_NODES);
+        try (Jedis client = connect(0)) {
+            IntStream.range(0, SPREAD_KEYS).forEach(key -> client.set("spread" + key, "value" + key));
+        }
+        Ledger.Program released = hasLists() ? Ledger.Program.WITH_LEADERS : Ledger.Program.WITHOUT_LEADERS;
+        for (int node = 0; node < REGROUPED_NODES; node++) {
+            List<Ledger> load = startLoad(IntStream.of((node + 1) % REGROUPED_NODES), released);
+            assertThat(servers[node].terminate()).isZero();
+            startThisProgram(node);
+            awaitWhole(REGROUPED_NODES);
+            finish(load, "node " + node + " is upgraded");
+        }
+
+        await("the offer").atMost(Patience.LIMIT).until(() -> ask("RT.STATUS").contains("RT.REGROUP"));
+        List<Ledger> load = startLoad(IntStream.range(0, REGROUPED_NODES), Ledger.Program.WITH_LEADERS);
+        assertThat(ask("RT.REGROUP")).isEqualTo("OK");
+        await("the moves")
+                .atMost(Patience.LIMIT)
+                .until(() -> ask("RT.TRANSFERS").contains("settled"));
+        finish(load, "the cluster is regrouped");
+
+        assertThat(ask("RT.STATUS")).doesNotContain("RT.REGROUP");
+        try (Jedis client = connect(0)) {
+            ledgers.forEach(ledger -> ledger.check(client));
+            assertThat(IntStream.range(0, SPREAD_KEYS))
+                    .allMatch(key -> ("value" + key).equals(client.get("spread" + key)));
+        }
+    }
+
+    private String ask(String command) {
+        try (Jedis client = connect(0)) {
+            return String.valueOf(SafeEncoder.encodeObject(client.sendCommand(() -> SafeEncoder.encode(command))));
+        }
     }
 
     /** The programs before 0.3.0 call themselves 0.1.0, and have older formats of the log. */

@@ -30,8 +30,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * The {@code RT.…} commands that change the members of the cluster: {@code RT.LEAVE}, {@code RT.REMOVE},
- * {@code RT.REPLACE}, {@code RT.WEIGHT} and {@code RT.TRANSFERS}. Each sets a goal for the topology and returns; the
- * cluster moves towards it in the background. {@code docs/commands-rt.md} has examples. Safe for concurrent use.
+ * {@code RT.REPLACE}, {@code RT.WEIGHT}, {@code RT.REGROUP} and {@code RT.TRANSFERS}. Each sets a goal for the topology and
+ * returns; the cluster moves towards it in the background. {@code docs/commands-rt.md} has examples. Safe for concurrent use.
  */
 public record MemberCommands(Services services) {
     private static final String GROUP = "ringtail";
@@ -55,6 +55,9 @@ public record MemberCommands(Services services) {
         table.add("rt.weight", 3, commands::weight)
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER)
                 .docs(GROUP, SINCE, "O(N), N partitions", "Changes a node's share of the data, relative to the others'.", "node-id weight");
+        table.add("rt.regroup", 1, commands::regroup)
+                .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER)
+                .docs(GROUP, "0.5.0", "O(N), N partitions", "Lays the data out as in a new cluster, where each node has one team of followers.", "");
         table.add("rt.transfers", -1, commands::transfers)
                 .flags(LOADING, STALE, NO_MULTI, WORKER)
                 .docs(GROUP, SINCE, "O(N), N members", "Tells what is being handed over and how far that is; pauses it, goes on, or goes back.",
@@ -132,6 +135,11 @@ public record MemberCommands(Services services) {
             members.set(index, members.get(index).withWeight((int) weight));
             return members.equals(now.members()) ? now : now.next(members, now.owners(), now.keyspaces());
         });
+    }
+
+    /** The new plan is stored at once. Were nothing to move, the next change would otherwise start from no plan. */
+    private void regroup(Call call) {
+        propose(call, now -> now.members().size() == 1 ? now : TransitionGoal.of(now.regrouped()).begun(List.of()));
     }
 
     // ---- how far it is

@@ -221,7 +221,7 @@ public final class Health {
     private static boolean awaitsPartitions(ClusterNode node) {
         Topology topology = node.ring().topology();
         return topology.transition().isReceiving(node.selfId())
-                || !TransitionGoal.of(topology).moves(id -> id == node.selfId()).isEmpty();
+                || TransitionGoal.of(topology).needs(node.selfId(), node.liveness()::isDown);
     }
 
     private static boolean isLinked(ClusterNode node) {

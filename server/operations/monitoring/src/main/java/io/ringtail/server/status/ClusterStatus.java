@@ -10,6 +10,7 @@ import static io.ringtail.server.command.CommandFlag.WORKER;
 
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.leader.Availability;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Member;
@@ -49,6 +50,7 @@ public final class ClusterStatus {
     private final Map<String, NodeReport> reports;
     private final boolean hasMajority;
     private final Findings findings;
+    private final boolean allKnowTeams;
     private final DeadNodes deadNodes;
     private final List<Status.Quota> quotas;
 
@@ -68,6 +70,7 @@ public final class ClusterStatus {
         Findings.Changes changes = !hasMajority ? Findings.Changes.NONE
                 : Rebalancer.canDoWithout(ring, liveness::isDown) ? Findings.Changes.ALL : Findings.Changes.NO_REMOVAL;
         findings = new Findings(changes);
+        allKnowTeams = node.allSpeak(ProtocolVersion.TEAMS);
         deadNodes = new DeadNodes(topology, liveness::isDown, changes, node.membership().waitingNodes());
     }
 
@@ -120,6 +123,7 @@ public final class ClusterStatus {
         caches.forEach(findings::ofCache);
         quotas.forEach(findings::ofQuota);
         findings.ofBackup(lastBackup);
+        findings.ofPlacement(topology, allKnowTeams);
         return new Status(
                 topology.clusterName(),
                 topology.epoch(),

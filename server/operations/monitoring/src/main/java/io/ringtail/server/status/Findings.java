@@ -1,6 +1,8 @@
 package io.ringtail.server.status;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.topology.Placement;
+import io.ringtail.cluster.topology.Topology;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -145,6 +147,15 @@ final class Findings {
         if (key.perSecond() >= HOT_PER_SECOND && percent >= HOT_PERCENT && commandsPerSecond >= HOT_PER_SECOND) {
             add(false, "Key " + key.name() + " is hot: " + Shown.count(key.perSecond()) + " commands/s, " + percent
                     + " % of all", "If its nodes are busy, split the key or cache it in clients (CLIENT TRACKING).");
+        }
+    }
+
+    /** A cluster is not offered what it could not do now, or would not gain from. */
+    void ofPlacement(Topology topology, boolean allKnowTeams) {
+        if (allKnowTeams && changes == Changes.ALL && !topology.hasTeams() && !Placement.isEverywhere(topology)
+                && !topology.transition().isMoving()) {
+            add(false, "Replicas are placed as before 0.5.0, so commands cost more with each further node",
+                    "RT.REGROUP moves the data into teams, at stream-rate, while clients work.");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringtail.server.status;
 
+import io.ringtail.cluster.topology.DatacenterRing;
 import io.ringtail.cluster.topology.Recount;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.Transition;
@@ -33,9 +34,10 @@ final class Movement {
         Map<Long, Integer> gains = new TreeMap<>();
         for (Transition.Move move : toMove) {
             gains.merge(move.newOwner(), 1, Integer::sum);
-            if (move.ring().isEmpty()) {
-                gains.merge(topology.members().get(topology.owner(move.partition())).id(), -1, Integer::sum);
-            }
+            long oldOwner = topology.datacenterRing(move.ring()) instanceof DatacenterRing ring
+                    ? ring.owner(move.partition())
+                    : topology.members().get(topology.owner(move.partition())).id();
+            gains.merge(oldOwner, -1, Integer::sum);
         }
         gains.entrySet().removeIf(gain -> gain.getKey() == 0 || gain.getValue() <= 0);
         receivers = gains.keySet();

@@ -155,7 +155,8 @@ public final class Restore implements Closeable {
         }
         List<Member> sorted = members.stream().sorted(Comparator.comparingLong(Member::id)).toList();
         long clusterId = new SecureRandom().nextLong() | 1;
-        return new Topology(clusterId, old.clusterName(), 1, sorted, new int[old.partitions()], keyspaces)
+        Topology first = new Topology(clusterId, old.clusterName(), 1, sorted, new int[old.partitions()], keyspaces);
+        return (sorted.size() > 1 && ProtocolVersion.NEWEST >= ProtocolVersion.TEAMS ? first.regrouped() : first)
                 .placed()
                 .withCatalog(old.catalog());
     }

@@ -1,12 +1,17 @@
 package io.ringtail.server.command.service;
 
+import io.ringtail.cluster.ring.AlikeKeyspaces;
+import io.ringtail.cluster.ring.LeaderOrder;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.SlotStretches;
 import io.ringtail.cluster.ring.SlotStretches.Range;
 import io.ringtail.cluster.ring.TokenRanges;
+import io.ringtail.engine.record.HashSlot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -14,14 +19,13 @@ import java.util.stream.IntStream;
  * so the master is only the node to which such a client sends the commands for a slot, and the one that lists the keys
  * of the slot.
  *
- * <p>Each node gets one contiguous range of slots, in proportion to its weight, and not the slots of which it is the
- * first replica. Those are scattered over the ring: some 340 ranges, which clients would fetch again and again. The
- * price: a master may not be a replica. Its command still waits for the network once, and takes a quarter more CPU
- * time, up to 40 % more in long pipelines. Plain clients, which do not choose a node, have the same. The ranges are
- * chosen such that a node is a replica of much of its own.
+ * <p>With teams, the master of a slot is its leader: the first replica in the {@link LeaderOrder} that is up. Among
+ * several data centers only replicas near the client count.
  *
- * <p>While a node is down, others share its range and keep their own. So a client that is scanning the keys of one of
- * them can continue.
+ * <p>Without teams the first replicas are scattered over the ring, in hundreds of ranges. So each node gets one {@linkplain
+ * SlotStretches stretch} of slots, although it may not hold all of them. While a node is down, others share its stretch.
+ *
+ * <p>Either way a node keeps its slots when another one fails. So a client that is scanning its keys can continue.
  *
  * <p>A function of the ring, of which nodes are down, and of the data center that clients are in. Immutable.
  */
@@ -64,8 +68,30 @@ final class SlotMasters {
             // All are to go. Until they have, they serve.
             near = IntStream.range(0, held.length).boxed().toList();
         }
-        List<Range> ranges = withoutDown(SlotStretches.stretches(ring, near, held), near, states);
+        List<Range> stretches = withoutDown(SlotStretches.stretches(ring, near, held), near, states);
+        List<Range> ranges = ring.topology().hasTeams() ? ofLeaders(ring, stretches, states) : stretches;
         return new SlotMasters(ranges, masterOf(ring, ranges, near, states, here));
+    }
+
+    /** @param stretches say which data centers serve, and who stands in where these have no replica that is up */
+    private static List<Range> ofLeaders(Ring ring, List<Range> stretches, byte[] states) {
+        Set<Integer> serving = stretches.stream().map(range -> ring.datacenters().of(range.master())).collect(Collectors.toSet());
+        List<List<Integer>> orders = LeaderOrder.of(ring, AlikeKeyspaces.of(ring).getFirst().replicas());
+        int slotsEach = HashSlot.COUNT / orders.size();
+        List<Range> ranges = new ArrayList<>();
+        int stretch = 0;
+        for (int partition = 0; partition < orders.size(); partition++) {
+            int firstSlot = partition * slotsEach;
+            while (stretches.get(stretch).lastSlot() < firstSlot) {
+                stretch++;
+            }
+            int master = orders.get(partition).stream()
+                    .filter(member -> states[member] != ClusterMap.DOWN && serving.contains(ring.datacenters().of(member)))
+                    .findFirst()
+                    .orElse(stretches.get(stretch).master());
+            add(ranges, new Range(firstSlot, firstSlot + slotsEach - 1, master));
+        }
+        return ranges;
     }
 
     /** The same, with the stretches of those that are down shared out. */
@@ -109,6 +135,7 @@ final class SlotMasters {
         Arrays.fill(masterOf, NOBODY);
         boolean[] isMaster = new boolean[states.length];
         masters.forEach(i -> isMaster[i] = true);
+        ranges.forEach(range -> isMaster[range.master()] = true);
         int[] serving = ranges.stream().mapToInt(Range::master).distinct().toArray();
         int next = 0;
         for (int i = 0; i < masterOf.length; i++) {

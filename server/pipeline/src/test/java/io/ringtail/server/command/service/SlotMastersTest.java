@@ -62,6 +62,24 @@ class SlotMastersTest {
     }
 
     @Test
+    void withTeamsOwnersAreMastersAndTwoFollowersShareTheSlotsOfOneThatIsDown() {
+        Ring ring = Ring.of(ring(8, 1024).topology().regrouped().placed());
+
+        assertThat(masters(ring, 0).ranges()).hasSize(8).allMatch(range -> range.master() == ring.topology().owner(range.firstSlot() / 16));
+        assertThat(slots(ring, masters(ring, 0, 3))).containsExactly(2048, 2048, 2048, 0, 3072, 3072, 2048, 2048);
+    }
+
+    @Test
+    void withTeamsClientsStayInTheirDatacenter() {
+        Ring ring = Ring.of(ring(8, 1024, "east", "west").topology().regrouped().placed());
+
+        for (int self = 0; self < 8; self++) {
+            int here = ring.datacenters().of(self);
+            assertThat(masters(ring, self).ranges()).allMatch(range -> ring.datacenters().of(range.master()) == here);
+        }
+    }
+
+    @Test
     void eachNodeHasOneStretchAndAllAreAsLong() {
         for (int nodes : new int[] {1, 2, 3, 4, 5, 7, 10, 100}) {
             Ring ring = ring(nodes, 1024);

@@ -1,14 +1,12 @@
-package io.ringtail.cluster.ring;
+package io.ringtail.cluster.topology;
 
-import io.ringtail.cluster.topology.Member;
-import io.ringtail.cluster.topology.Topology;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Makes the preference lists of all partitions in one sweep against the clock. Confined to one call of {@link Ring#of}.
+ * Makes the preference lists of all partitions in one sweep against the clock. Confined to one call.
  *
  * <p>Going clockwise from each partition would meet, on a large ring with one small rack, thousands of others before
  * the one that is wanted. Going backwards, the order in which members will be met changes little from one partition to
@@ -18,6 +16,8 @@ import java.util.Map;
  * order in which they are met. About 30 steps a partition, whatever the number of members, racks or partitions.
  */
 final class PreferenceSweep {
+    static final int MEMBERS_MAX = 2 * Keyspace.MAX_REPLICATION_FACTOR;
+
     private static final int NONE = -1;
 
     private final int[] owners;
@@ -42,10 +42,9 @@ final class PreferenceSweep {
      * @param owners of each partition, as indexes into the topology's members, -1 for nobody: those of now, or those to
      * be
      */
-    PreferenceSweep(Topology topology, int[] owners) {
+    PreferenceSweep(List<Member> members, int[] owners) {
         this.owners = owners;
         this.partitions = owners.length;
-        List<Member> members = topology.members();
         int size = members.size();
         this.rackOf = new int[size];
         Map<String, Integer> racks = new HashMap<>();
@@ -61,7 +60,7 @@ final class PreferenceSweep {
         this.firstMember = filled(rackCount);
         this.nextRack = filled(rackCount);
         this.previousRack = filled(rackCount);
-        this.turns = new int[Ring.MAX_PREFERENCE];
+        this.turns = new int[MEMBERS_MAX];
     }
 
     private static int[] filled(int size) {
@@ -121,7 +120,7 @@ final class PreferenceSweep {
     }
 
     private int[] read() {
-        int[] list = new int[Math.min(membersMet, Ring.MAX_PREFERENCE)];
+        int[] list = new int[Math.min(membersMet, MEMBERS_MAX)];
         int count = 0;
         int inRound = 0;
         for (int rack = firstRack; rack != NONE && count < list.length; rack = nextRack[rack]) {

@@ -1,0 +1,9 @@
+package io.ringtail.bench.mixes;
+
+/** How a client chooses the node for a key. */
+enum ClientMode {
+    /** By {@code CLUSTER SLOTS}. */
+    CLUSTER,
+    /** It knows one node, and sends everything there. */
+    PLAIN
+}

@@ -1,0 +1,69 @@
+package io.ringtail.bench.mixes;
+
+import io.ringtail.bench.mixes.Mix.Operation;
+import io.ringtail.bench.mixes.MixClient.Waiting;
+import io.ringtail.simulation.scale.Counts;
+import io.ringtail.simulation.scale.GrownCluster;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** One mix on a simulated cluster. The same code gives the same counts on any machine. Confined to one thread. */
+final class SimulatedScale {
+    private static final int FILL_OPERATIONS_PER_NODE = 1000;
+    private static final int FILL_PIPELINE = 16;
+
+    /** The first and the last batches of a client meet fewer others, so it needs several. */
+    private static final int BATCHES_PER_CLIENT_MIN = 6;
+
+    private static final int OPERATIONS_PER_CLIENT = 60;
+
+    private final GrownCluster cluster;
+    private final Mix mix;
+    private final Draws draws;
+
+    /** Empties the cluster, and fills it with a part of the mix's keys that grows with the nodes. */
+    SimulatedScale(GrownCluster cluster, String name) throws IOException {
+        this.cluster = cluster;
+        mix = Mix.withFills(name, FILL_OPERATIONS_PER_NODE * cluster.size());
+        draws = new Draws(1, cluster::nowMillis);
+        cluster.clear();
+        for (Operation fill : mix.fills()) {
+            MixClient client = client(List.of(fill), FILL_PIPELINE, new Draws(0, cluster::nowMillis));
+            Counts ignored = cluster.load(
+                    1,
+                    Math.ceilDiv(fill.count(), FILL_PIPELINE),
+                    FILL_PIPELINE,
+                    _ -> EncodedCommands.words(client.next(FILL_PIPELINE)));
+        }
+    }
+
+    private static MixClient client(List<Operation> operations, int pipeline, Draws from) {
+        return new MixClient(operations, pipeline, Waiting.NEVER, from, new ErrorTally());
+    }
+
+    /** By the index of each node, the slots that clients in cluster mode send there. */
+    static Map<Integer, BitSet> slotsOf(GrownCluster cluster) throws IOException {
+        Map<Integer, BitSet> byNode = new HashMap<>();
+        SlotMap.of(cluster.ask(0, "CLUSTER", "SLOTS"))
+                .slots()
+                .forEach((address, slots) -> byNode.put(cluster.indexOf(address.host()), slots));
+        return byNode;
+    }
+
+    Counts count(ClientMode mode, int clientsEach, int pipeline) throws IOException {
+        Map<Integer, BitSet> slots = mode == ClientMode.CLUSTER ? slotsOf(cluster) : Map.of();
+        List<MixClient> clients = IntStream.range(0, cluster.size())
+                .mapToObj(node -> client(mix.operations(), pipeline, draws).onlyIn(slots.get(node)))
+                .toList();
+        int batches = cluster.size() * clientsEach * Math.max(BATCHES_PER_CLIENT_MIN, OPERATIONS_PER_CLIENT / pipeline);
+        return cluster.load(
+                clientsEach,
+                batches,
+                pipeline,
+                node -> EncodedCommands.words(clients.get(node).next(pipeline)));
+    }
+}

@@ -1,0 +1,77 @@
+package io.ringtail.bench.mixes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.cluster.shard.Claim;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.engine.record.HashSlot;
+import io.ringtail.simulation.scale.Counts;
+import io.ringtail.simulation.scale.GrownCluster;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What an operation costs on three simulated nodes, and on nine that have joined one by one. These are counts. */
+final class ScaleCountsTest {
+    private static final int CLIENTS_EACH = 17;
+    private static final Map<Integer, Double> SOCKET_WRITES_MAX = Map.of(1, 0.7, 16, 0.1);
+    private static final double FURTHER_WRITES_OF_PLAIN_MAX = 2.5;
+
+    private final Map<List<Object>, Double> loggedByThree = new HashMap<>();
+
+    @Test
+    void costsStayFlatForClientsInClusterMode() throws IOException {
+        try (GrownCluster cluster = new GrownCluster()) {
+            for (int size : List.of(3, 9)) {
+                cluster.growTo(size);
+
+                assertClientsAreSentToLeadersWithOneTeam(cluster);
+                for (String mix : List.of("sessions", "cache")) {
+                    SimulatedScale filled = new SimulatedScale(cluster, mix);
+                    assertCounts(filled, mix, size, 1);
+                    assertCounts(filled, mix, size, 16);
+                }
+            }
+        }
+    }
+
+    private static void assertClientsAreSentToLeadersWithOneTeam(GrownCluster cluster) throws IOException {
+        Map<Integer, BitSet> announced = SimulatedScale.slotsOf(cluster);
+        assertThat(announced.values().stream().mapToInt(BitSet::cardinality).sum())
+                .isEqualTo(HashSlot.COUNT);
+        assertThat(SlotMap.of(cluster.ask(0, "CLUSTER", "SLOTS")).rangeCount()).isLessThanOrEqualTo(3 * cluster.size());
+        announced.forEach((node, slots) -> {
+            Shards shards = cluster.node(node).leadership().local.shards();
+            List<Shards.Seat> seats = slots.stream()
+                    .mapToObj(slot -> shards.seats.get(slot / shards.slotsEach()))
+                    .toList();
+            assertThat(seats.stream().map(Shards.Seat::council).distinct()).hasSize(1);
+            assertThat(seats)
+                    .allMatch(seat -> cluster.node(node).leadership().routes().of(seat.shard()) instanceof Claim claim
+                            && claim.memberId() == cluster.node(node).memberId());
+        });
+    }
+
+    private void assertCounts(SimulatedScale filled, String mix, int size, int pipeline) throws IOException {
+        Counts direct = filled.count(ClientMode.CLUSTER, CLIENTS_EACH, pipeline);
+        Counts plain = filled.count(ClientMode.PLAIN, CLIENTS_EACH, pipeline);
+        String row = mix + " by " + pipeline + " on " + size + " nodes";
+        System.out.println(row + ": " + direct + ", plain " + plain);
+
+        assertThat(direct.socketWrites()).as(row).isLessThanOrEqualTo(SOCKET_WRITES_MAX.getOrDefault(pipeline, 0.0));
+        assertThat(plain.socketWrites() - direct.socketWrites())
+                .as(row)
+                .isLessThanOrEqualTo(FURTHER_WRITES_OF_PLAIN_MAX);
+        double ofThree = loggedByThree.computeIfAbsent(List.of(mix, pipeline), _ -> direct.loggedBytes());
+        assertThat(direct.loggedBytes()).as(row).isLessThanOrEqualTo(1.2 * ofThree);
+        // Popular keys load their own nodes, and a run of pipelines is too short to even out.
+        if (mix.equals("sessions") && pipeline == 1) {
+            assertThat(List.of(direct.busiestNode(), plain.busiestNode()))
+                    .as(row)
+                    .allMatch(busiest -> busiest <= 1.15);
+        }
+    }
+}
