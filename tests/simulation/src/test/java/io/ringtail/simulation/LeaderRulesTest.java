@@ -27,7 +27,7 @@ class LeaderRulesTest {
         "BLIND_WRITE_UNLED, 9003",
         "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
-        "LEADER_READS_ALONE, 17",
+        "LEADER_READS_ALONE, 5",
         "OLD_TERM_ACCEPTED, 86",
         "STORED_BEFORE_COMMITTED, 19",
         "UNKNOWN_WRITE_REPEATED, 12"

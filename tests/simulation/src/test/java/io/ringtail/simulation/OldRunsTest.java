@@ -32,7 +32,7 @@ final class OldRunsTest {
     @ParameterizedTest
     @CsvSource({
         "LIFE_WITHOUT_FLOOR, KeysMatchModel, 23",
-        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 33",
+        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 27",
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 15",
         "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 34",
         "OLD_COPY_BELIEVED, KeysMatchModel, 62"

@@ -162,11 +162,13 @@ record TeamGoal(
     }
 
     /**
-     * Whether some team grows or shrinks. Between two steps, other owners would stand in for the members that a team
-     * lacks, and be sent data in vain.
+     * Whether some team grows, shrinks, or is short and loses a member. Between two steps, other owners would stand in
+     * for the members that a team lacks, and be sent data in vain.
      */
     boolean resizes() {
-        return IntStream.range(0, now.size()).anyMatch(partition -> growth(partition) != 0);
+        return IntStream.range(0, now.size()).anyMatch(partition -> growth(partition) != 0)
+                || now.stream()
+                        .anyMatch(team -> team.size() < factors.last() && !Teams.areAll(team, racks::containsKey));
     }
 
     private int growth(int partition) {

@@ -75,7 +75,7 @@ public final class TransitionGoal {
         return topology.withTeams(planned).next(topology.transition().withMoves(moves));
     }
 
-    /** Whether some team grows or shrinks. Then all partitions should move in one step. */
+    /** Whether some team has the wrong size. Then all partitions should move in one step. */
     public boolean resizesTeams() {
         return teamGoals.values().stream().anyMatch(TeamGoal::resizes);
     }

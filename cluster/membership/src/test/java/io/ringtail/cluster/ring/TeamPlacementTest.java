@@ -244,6 +244,21 @@ final class TeamPlacementTest {
     }
 
     @Test
+    void aMemberIsNeededOnlyByMovesThatCanBegin() {
+        TeamedCluster cluster = grown(9);
+        Member newcomer = member();
+        cluster.admit(List.of(newcomer));
+        TransitionGoal goal = TransitionGoal.of(cluster.topology);
+
+        assertThat(goal.needs(newcomer.id(), _ -> false)).isTrue();
+        while (cluster.step(id -> id == newcomer.id())) {
+            goal = TransitionGoal.of(cluster.topology);
+        }
+        assertThat(goal.moves()).as("moves that wait for others, seed %d", seed).isNotEmpty();
+        assertThat(goal.needs(newcomer.id(), id -> id != newcomer.id())).isFalse();
+    }
+
+    @Test
     void teamsShrinkTogetherOrNotAtAll() {
         TeamedCluster cluster = grown(4);
         List<Member> members = cluster.topology.members();

@@ -111,6 +111,14 @@ class CleanupTest {
     }
 
     @Test
+    void withTeamsANodeThatIsToReceiveFirstMakesRoom() throws IOException {
+        cleanup.ringChanged(Ring.of(joined().regrouped()));
+        loop.pass(5_000);
+        assertThat(cleanup.cleanEpoch()).isPositive();
+        assertThat(store.holdsAny(ALL)).isFalse();
+    }
+
+    @Test
     void aDroppingThatFailedIsTriedAgainAndNothingIsSaidUntilItIsDone() throws IOException {
         cleanup.ringChanged(Ring.of(joined()));
         files.failAll(SimulatedFileSystem.Operation.CREATE, new IOException("broken"));

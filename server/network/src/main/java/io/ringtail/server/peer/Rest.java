@@ -4,8 +4,8 @@ package io.ringtail.server.peer;
  * Lets a link that nobody uses go without pings, so that an idle node's traffic does not grow with nodes times loops.
  *
  * <p>Two links <i>watch</i> each peer: the control link, and that of the first event loop, by which elections judge the
- * peer. In a small cluster they never rest. When any link to a peer falls
- * silent, that is a <i>doubt</i>, and all resting links to the peer wake and find out for themselves.
+ * peer. In a small cluster they never rest. When any link to a peer falls silent, that is a <i>doubt</i>, and all
+ * resting links to the peer wake and find out for themselves.
  *
  * <p>One for each {@link OutgoingLink}; confined to its loop. Times are those of the loop's pulse.
  */
