@@ -68,8 +68,11 @@ final class ReplicationStream extends OutputStream {
         return awayNanos;
     }
 
-    /** Has another connection go on at an offset. Returns false if the backlog does not have that offset. */
+    /** Has another connection go on at an offset. Returns false if the backlog is closed, or lacks that offset. */
     synchronized boolean resume(FollowerLink next, long offset) {
+        if (!backlog.isOpen()) {
+            return false;
+        }
         // The writer stores one more buffer at most before it takes the new link.
         if (offset < Math.max(0, storedOffset - BACKLOG_BYTES + 2L * buffer.capacity()) || offset > storedOffset) {
             return false;
@@ -146,8 +149,9 @@ final class ReplicationStream extends OutputStream {
         }
     }
 
+    /** A follower that sees its link end may ask again at once, and then has to find the backlog closed. */
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         link().close();
         backlog.close();
     }
