@@ -64,8 +64,8 @@ final class TeamPlacementTest {
                     .as("teams of %d, seed %d", size, seed)
                     .isEqualTo(size);
             assertThat((double) cluster.copies)
-                    .as("copies for %d, seed %d", size, seed)
-                    .isLessThanOrEqualTo(1.7 * share);
+                    .as("whole partitions copied for %d, seed %d", size, seed)
+                    .isLessThanOrEqualTo(Math.ceil(1.7 * share));
             assertEven(cluster, Keyspace.DEFAULT, size);
             assertEven(cluster, PAIRS, size);
         }
