@@ -345,7 +345,7 @@ public final class ReplyWriter {
         if (drained >= HANDED_OVER_BYTES) {
             out = Unpooled.wrappedBuffer(array, 0, drained); // too large to be kept: shrink() forgets it
         } else {
-            out = allocator.directBuffer(drained);
+            out = allocator.isDirectBufferPooled() ? allocator.directBuffer(drained) : allocator.buffer(drained);
             out.writeBytes(array, 0, drained);
         }
         size = 0;

@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** One mix on a simulated cluster. The same code gives the same counts on any machine. Confined to one thread. */
@@ -60,10 +61,10 @@ final class SimulatedScale {
                 .mapToObj(node -> client(mix.operations(), pipeline, draws).onlyIn(slots.get(node)))
                 .toList();
         int batches = cluster.size() * clientsEach * Math.max(BATCHES_PER_CLIENT_MIN, OPERATIONS_PER_CLIENT / pipeline);
-        return cluster.load(
-                clientsEach,
-                batches,
-                pipeline,
-                node -> EncodedCommands.words(clients.get(node).next(pipeline)));
+        IntFunction<List<List<String>>> batchFor =
+                node -> EncodedCommands.words(clients.get(node).next(pipeline));
+        // Nodes learn how long answers take under this load, and keep the collections that it reads.
+        Counts ignored = cluster.load(clientsEach, batches / 2, pipeline, batchFor);
+        return cluster.load(clientsEach, batches, pipeline, batchFor);
     }
 }

@@ -29,6 +29,7 @@ public final class FetchedRecord {
     private @Nullable String failure;
     private Agreement agreement = Agreement.UNASKED;
     private boolean hasChanged;
+    private boolean isOfFirstMoment;
 
     /** Buffers are comparable, so keys whose hash codes collide cost a map no more than a tree. */
     static ByteBuffer name(Key key) {
@@ -44,6 +45,7 @@ public final class FetchedRecord {
         failure = null;
         agreement = Agreement.UNASKED;
         hasChanged = false;
+        isOfFirstMoment = false;
     }
 
     /** @param error the error reply; null when the record has been read */
@@ -133,6 +135,20 @@ public final class FetchedRecord {
 
     public Agreement agreement() {
         return agreement;
+    }
+
+    /** A quorum is asked for the record, perhaps for the second time. */
+    void asked() {
+        isOfFirstMoment = false;
+    }
+
+    void foundUnchanged() {
+        isOfFirstMoment = true;
+    }
+
+    /** Whether the record is known to have been the newest when the job first asked for its keys. */
+    public boolean isOfFirstMoment() {
+        return isOfFirstMoment;
     }
 
     /** Whether a second read has found another version. */

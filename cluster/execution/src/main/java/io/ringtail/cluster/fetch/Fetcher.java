@@ -157,10 +157,11 @@ public final class Fetcher {
     /** While the client {@linkplain ClientState#isFetching is fetching}, reads keys for its next commands too. */
     public void fetchAhead(ClientState client, Key[] keys, int count, int commands) {
         client.fetched.keepFor(commands);
-        // A job that waits only because this node is no replica says nothing against reading the other keys here.
-        boolean readsOwnHere = client.hasFetched() && !context.isReplicaOf(client.fetched.entry(0).key);
+        // A job that waits only because this node is no replica says nothing against reading the other keys here. And
+        // one that waits for this node's own key says nothing against forwarding the other reads.
+        boolean waitsForOwn = !client.hasFetched() || context.isReplicaOf(client.fetched.entry(0).key);
         for (int i = 0; i < count; i++) {
-            if (readsOwnHere && context.isReplicaOf(keys[i])) {
+            if (context.isReplicaOf(keys[i]) != waitsForOwn) {
                 continue;
             }
             // No replica shows a write that is on its way to its leader. An unconfirmed read may be repeated later,

@@ -33,6 +33,10 @@ public final class JobFindings {
         NEEDS_LOCKS,
         /** The job has tried for locks in vain, and waits for them from now on. */
         AWAITS_LOCKS,
+        /** A read has been shown several times in vain, so it follows the writes into their leader's group. */
+        OUTRUN,
+        /** A node without the key has forwarded the read, which runs here like that of a client. */
+        PROXIED,
         /** An owner has handed the job back, because it has to run in parts. */
         NEEDS_PARTS,
         /** The handler has made all its changes without a read, so no records are fetched ahead. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * what is to be read. Confined to its event loop.
  */
 final class QuorumFetches {
+    private static final long NO_TICK = 0;
     private static final int MEMORY_LOOK_MILLIS = 20;
     /** How often a command looks for the memory that its records need, before it is refused: for about two seconds. */
     private static final int MEMORY_LOOKS = 100;
@@ -113,6 +114,8 @@ final class QuorumFetches {
         boolean versionsOnly = wanted == ValuePart.NONE && (!client.isLocked() || (client.isLed() && isOfSeveral));
         boolean mayLeave = versionsOnly || (client.isLocked() && wanted != ValuePart.ALL && of.count() == 1);
         long nowNanos = loop.nanoTime();
+        boolean seeksMoment = first == 0 && of.count() > 1 && !client.intent.writes();
+        long tick = seeksMoment ? peers.local().stamps.tick() : NO_TICK;
         // One more than there are, so that none of the answers that come at once is taken for the last.
         of.await();
         for (int i = first; i < of.count(); i++) {
@@ -123,9 +126,9 @@ final class QuorumFetches {
             if (entry.isAwaited() && !readAtLeader.test(client, entry)) {
                 of.await();
                 boolean isAskedHere =
-                        mayLeave ? confirmHeld(client, entry, wanted, versionsOnly) : readSynced(client, entry);
+                        mayLeave ? confirmHeld(client, entry, wanted, versionsOnly) : readSynced(client, entry, tick);
                 if (!isAskedHere) {
-                    read(client, entry, versionsOnly, nowNanos);
+                    read(new Answer(client, entry, seeksMoment), versionsOnly, nowNanos);
                 }
             }
         }
@@ -155,7 +158,7 @@ final class QuorumFetches {
      * replica confirms the stamp, and does not have to read its disk too. Returns false, with nothing done, if the
      * record has to be read at a quorum.
      */
-    private boolean readSynced(ClientState client, FetchedRecord entry) {
+    private boolean readSynced(ClientState client, FetchedRecord entry, long tick) {
         Key key = entry.key;
         Shards shards = peers.local().shards();
         boolean isInSync = client.reply.mayBeShown()
@@ -175,6 +178,9 @@ final class QuorumFetches {
             if (client.fetched.number() == number && record == null) {
                 read(client, entry, false, loop.nanoTime());
             } else if (client.fetched.number() == number && record != null) {
+                if (tick != NO_TICK && peers.local().stamps.isUnchangedSince(key, tick)) {
+                    entry.foundUnchanged();
+                }
                 answered(client, entry, record, null);
             }
         };
@@ -213,12 +219,47 @@ final class QuorumFetches {
     }
 
     private void read(ClientState client, FetchedRecord entry, boolean versionsOnly, long nowNanos) {
-        int number = client.fetched.number();
-        ReadListener listener = (record, failure) -> {
+        read(new Answer(client, entry, false), versionsOnly, nowNanos);
+    }
+
+    /** Takes the answer of a quorum read, unless its job has gone on. */
+    private final class Answer implements ReadListener {
+        private final ClientState client;
+        private final FetchedRecord entry;
+        private final boolean seeksMoment;
+        private final int number;
+
+        Answer(ClientState client, FetchedRecord entry, boolean seeksMoment) {
+            this.client = client;
+            this.entry = entry;
+            this.seeksMoment = seeksMoment;
+            number = client.fetched.number();
+        }
+
+        @Override
+        public boolean asksIfUnchanged() {
+            return seeksMoment;
+        }
+
+        @Override
+        public void unchanged() {
+            if (client.fetched.number() == number) {
+                entry.foundUnchanged();
+            }
+        }
+
+        @Override
+        public void read(Record record, @Nullable String failure) {
             if (client.fetched.number() == number) {
                 answered(client, entry, record, failure);
             }
-        };
+        }
+    }
+
+    private void read(Answer listener, boolean versionsOnly, long nowNanos) {
+        ClientState client = listener.client;
+        FetchedRecord entry = listener.entry;
+        entry.asked();
         RequestTrace trace = client.trace();
         ReadListener told = trace == null ? listener : trace.watch(listener);
         try {

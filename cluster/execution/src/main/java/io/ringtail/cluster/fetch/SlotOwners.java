@@ -24,11 +24,14 @@ import java.util.function.Consumer;
 
 /** Finds the owners of slots for one event loop. Confined to the loop. */
 public final class SlotOwners {
+    public final SlotReaders readers;
+
     private final Peers peers;
     private final LocalShards local;
 
     public SlotOwners(Peers peers) {
         this.peers = peers;
+        this.readers = new SlotReaders(peers);
         this.local = peers.local();
     }
 
@@ -190,6 +193,11 @@ public final class SlotOwners {
         @Override
         public boolean isReplicaOf(Key key) {
             return peers.isReplicaOf(peers.ringView().ring(), key);
+        }
+
+        @Override
+        public long reader(Key key) {
+            return readers.of(key, _ -> false);
         }
 
         @Override

@@ -27,6 +27,9 @@ public interface Places {
     /** May return {@link #NOBODY}. Throws if too few replicas can be reached for an election. */
     long leader(Key key);
 
+    /** The replica that should run a strict read of a key for this node, which lacks the key; or {@link #NOBODY}. */
+    long reader(Key key);
+
     /** The member that has the key's lock for jobs without a leader. Throws if none can be reached. */
     long primary(Key key, boolean needsReplica);
 }

@@ -11,7 +11,8 @@ public sealed interface Route {
     record QuorumRead() implements Route {}
 
     /**
-     * The job queues for a slot at the slot's owner, and runs there in a group.
+     * The job queues for a slot at the slot's owner, and runs there in a group. A {@linkplain
+     * Router#isForeignRead foreign read} goes to any replica in the same way.
      *
      * @param memberId the leader, or the primary if the job is not led; {@link Places#SELF} for this node
      * @param keyIndex the key whose slot that is

@@ -14,6 +14,7 @@ import static io.ringtail.cluster.route.Trait.READ;
 import static io.ringtail.cluster.route.Trait.SCRIPT;
 import static io.ringtail.cluster.route.Trait.STAYS;
 import static io.ringtail.cluster.route.Trait.TRANSACTION;
+import static io.ringtail.cluster.route.Trait.TRAVELS;
 import static io.ringtail.cluster.route.Trait.UNDECLARED_KEYS;
 
 import io.ringtail.engine.record.Key;
@@ -24,7 +25,8 @@ import java.util.Set;
  * Chooses the {@link Route} of a job. Pure.
  *
  * <p>A job is led if one of its keys is strict. With one lock it goes to the leader. With several it borrows them, at a
- * replica of its first key. A job that is not led goes to the primary of its slot, or runs in parts.
+ * replica of its first key. A job that is not led goes to the primary of its slot, or runs in parts. A strict read
+ * of one slot goes to a replica if this node is none.
  */
 public final class Router {
 
@@ -34,9 +36,26 @@ public final class Router {
 
     public static Route route(List<Key> keys, Set<Trait> traits, Places places) {
         if (!traits.contains(EXCLUDES_WRITERS)) {
-            return Route.QUORUM_READ;
+            return routeRead(keys, traits, places);
         }
         return isLed(keys, traits, places) ? routeLed(keys, traits, places) : routeUnled(keys, traits, places);
+    }
+
+    private static Route routeRead(List<Key> keys, Set<Trait> traits, Places places) {
+        long reader = isForeignRead(keys, traits, places) ? places.reader(keys.getFirst()) : Places.NOBODY;
+        return reader == Places.NOBODY
+                ? Route.QUORUM_READ
+                : new Route.AtOwner(reader, 0, keys.getFirst().slot(), true);
+    }
+
+    /** Whether the job is a strict read of one slot that this node does not hold. */
+    public static boolean isForeignRead(List<Key> keys, Set<Trait> traits, Places places) {
+        return traits.contains(TRAVELS)
+                && !traits.contains(STAYS)
+                && !keys.isEmpty()
+                && !places.isReplicaOf(keys.getFirst())
+                && haveOneLock(keys, places)
+                && places.isLed(keys.getFirst(), false);
     }
 
     private static boolean isLed(List<Key> keys, Set<Trait> traits, Places places) {

@@ -6,6 +6,8 @@ public enum Trait {
     EXCLUDES_WRITERS,
     /** It is a read, so its read level decides whether it needs a leader. */
     READ,
+    /** It is a read that any replica may run for its client. */
+    TRAVELS,
     TRANSACTION,
     SCRIPT,
     /** It clears a database. */

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Records from this node's store do, if no entry came between them. Other replicas confirm them afterwards.
- *   <li>Fetched records do, if a second read of all finds the same versions. Otherwise the command takes locks.
+ *   <li>Fetched records do, if their replicas have held them since before the command asked. Each record was then
+ *       committed before that moment, and a majority knew of no later one after it.
+ *   <li>They also do if a second read of all finds the same versions. Otherwise the command takes locks.
  *   <li>A key that has expired may be alive by another node's clock. So the command goes to the leader, which
  *       deletes the key if it has expired there. Only where disks stay full does this node's clock decide, so that
  *       reads go on.
@@ -38,6 +40,7 @@ public final class SnapshotCheck {
     private @Nullable FetchedRecord firstFetched;
     private boolean hasSeveral;
     private boolean hasChanged;
+    private boolean areOfFirstMoment;
     private boolean hasExpiredKey;
 
     public SnapshotCheck(RunContext context, Leadership leadership) {
@@ -53,6 +56,7 @@ public final class SnapshotCheck {
         firstFetched = null;
         hasSeveral = false;
         hasChanged = false;
+        areOfFirstMoment = true;
         hasExpiredKey = false;
     }
 
@@ -76,12 +80,14 @@ public final class SnapshotCheck {
             firstFetched = firstFetched == null ? entry : firstFetched;
             hasSeveral |= entry != firstFetched;
             hasChanged |= entry.hasChanged();
+            areOfFirstMoment &= entry.isOfFirstMoment();
         }
     }
 
     /** The command has walked elements. Each change of an element changes its header. */
     public void walked() {
         hasSeveral |= firstFetched != null;
+        areOfFirstMoment = false;
     }
 
     private boolean hasExpired(Key key, Record record) {
@@ -108,7 +114,8 @@ public final class SnapshotCheck {
         }
         boolean isTorn = shownCount > 1 && !context.section.isHeld() && log.hasChangedSince(changesBefore);
         boolean isMixed = shownCount > 0 && firstFetched != null;
-        if ((isTorn || isMixed || (hasSeveral && !client.fetched.isVerified())) && !local.has(Flaw.MOMENT_UNCHECKED)) {
+        boolean isUnproven = hasSeveral && !areOfFirstMoment && !client.fetched.isVerified();
+        if ((isTorn || isMixed || isUnproven) && !local.has(Flaw.MOMENT_UNCHECKED)) {
             throw client.fetched.miss(new Fetched.Missing.Verification());
         }
     }

@@ -37,6 +37,11 @@ class RouterTest {
         }
 
         @Override
+        public long reader(Key key) {
+            return leader(key);
+        }
+
+        @Override
         public boolean keepsSiblings(Key key) {
             return is(key, "siblings");
         }

@@ -104,6 +104,10 @@ public final class ProtocolVersion {
     /** From which on gossip tells the time that a node goes by. */
     public static final int AGREED_TIME = 14;
 
+    /** From which on a node without the key forwards reads, and bounds their replies. */
+    public static final int FORWARDED_READS = 14;
+    /** From which on a {@code READ} may ask whether a key has changed since an earlier answer. */
+    public static final int READ_TICKS = 14;
     /** A checkpoint frees its old pages in steps. An older leader would leave them behind. */
     public static final int FREE_LISTS = 14;
 

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.quorum;
 
 import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The reads that wait for the answer to one {@code CONFIRM}, in the order in which that message names their versions.
@@ -100,15 +101,11 @@ final class AwaitingReads {
     }
 
     /** Tells the next one that it is doubtful. */
-    void doubt(boolean isAnswered) {
+    void doubt(ObjIntConsumer<ReadGroup> tell) {
         ReadGroup group = groups[run];
         int read = firstReads[run] + told - start(run);
         moveTo(told + 1);
-        if (isAnswered) {
-            group.doubted(read);
-        } else {
-            group.unanswered(read);
-        }
+        tell.accept(group, read);
     }
 
     private void moveTo(int next) {

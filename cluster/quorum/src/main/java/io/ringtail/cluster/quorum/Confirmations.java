@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,8 +256,9 @@ final class Confirmations {
         }
 
         @Override
-        void hedge() {
-            doubtRest();
+        protected void hedge() {
+            // The member is late now, so the reads ask another replica when they run again, or at last a quorum.
+            doubtRest(isLastResort ? ReadGroup::unanswered : ReadGroup::late);
         }
 
         @Override
@@ -264,7 +266,7 @@ final class Confirmations {
             node.outboxes().beginTurn();
             ended(true);
             if (Refusal.read(memberId, body, node.ringView()) != null) {
-                doubtRest();
+                doubtRest(ReadGroup::unanswered);
                 return;
             }
             int differing = body.readInt();
@@ -283,7 +285,7 @@ final class Confirmations {
                 confirmBefore(at);
                 // A slot that other clients keep writing fares better by its keys, until the doubt is cleared.
                 node.data().stamps().layout().forEachOf(HashSlot.ofToken(reads.nextToken()), SlotStamp::doubt);
-                doubt(true);
+                doubt(ReadGroup::doubted);
             }
             // The count of unknown bases is left out if it is 0.
             int unknownBases = body.remaining() > 0 ? body.readVarint(differing) : -1;
@@ -299,14 +301,14 @@ final class Confirmations {
             confirmed += reads.confirmBefore(end);
         }
 
-        private void doubt(boolean isAnswered) {
+        private void doubt(ObjIntConsumer<ReadGroup> tell) {
             doubted++;
-            reads.doubt(isAnswered);
+            reads.doubt(tell);
         }
 
-        private void doubtRest() {
+        private void doubtRest(ObjIntConsumer<ReadGroup> tell) {
             while (!reads.allTold()) {
-                doubt(false);
+                doubt(tell);
             }
         }
 
@@ -314,7 +316,7 @@ final class Confirmations {
         public void failed(long member, boolean timedOut) {
             node.outboxes().beginTurn();
             ended(timedOut);
-            doubtRest();
+            doubtRest(ReadGroup::unanswered);
         }
     }
 

@@ -11,18 +11,21 @@ import java.util.List;
  * One loop's unanswered read requests, oldest first. When a member takes longer than it usually does, another replica
  * is asked as well. Confined to the loop.
  */
-final class Hedges {
+public final class Hedges {
     private static final long CHECK_MILLIS = 3;
 
     /** One request, and who waits for it. */
-    abstract class Asked implements Calls.Callback {
+    public abstract class Asked implements Calls.Callback {
         final long memberId;
+        /** A member that is late already is asked only if no other is punctual. So it gets more time. */
+        final boolean isLastResort;
         private final long sentNanos = loop.nanoTime();
         private boolean hedged;
         private boolean ended;
 
-        Asked(long memberId) {
+        protected Asked(long memberId) {
             this.memberId = memberId;
+            isLastResort = latency.isLate(memberId);
         }
 
         /** Sends the request. If that is not possible it fails, but not from within this call. */
@@ -35,14 +38,15 @@ final class Hedges {
         }
 
         /** The member takes longer than usual. Called once at most. */
-        abstract void hedge();
+        protected abstract void hedge();
 
         /**
          * To be called when the request has ended: answered, or not answered in time. A link that broke tells nothing
          * of the member.
          */
-        void ended(boolean tellsLatency) {
+        protected void ended(boolean tellsLatency) {
             ended = true;
+            latency.setLate(memberId, false);
             if (tellsLatency) {
                 latency.note(memberId, loop.nanoTime() - sentNanos);
             }
@@ -61,8 +65,13 @@ final class Hedges {
         this.outboxes = outboxes;
     }
 
+    /** Whether a request to the member has been hedged, and none has ended since. */
+    public boolean isLate(long memberId) {
+        return latency.isLate(memberId);
+    }
+
     /** Takes note of a request that has been sent. */
-    void sent(Asked asked) {
+    public void sent(Asked asked) {
         unanswered.add(asked);
         scheduleCheck();
     }
@@ -80,7 +89,7 @@ final class Hedges {
         unanswered.removeIf(asked -> asked.ended);
         List<Asked> late = null;
         for (Asked asked : unanswered) {
-            if (!asked.hedged && now - asked.sentNanos > latency.hedgeNanos(asked.memberId)) {
+            if (!asked.hedged && now - asked.sentNanos > latency.hedgeNanos(asked.memberId, asked.isLastResort)) {
                 late = late == null ? new ArrayList<>() : late;
                 late.add(asked);
             }
@@ -101,6 +110,7 @@ final class Hedges {
         outboxes.beginTurn();
         for (Asked asked : late) {
             asked.hedged = true;
+            latency.setLate(asked.memberId, !asked.ended);
             latency.note(asked.memberId, now - asked.sentNanos);
             asked.hedge();
         }

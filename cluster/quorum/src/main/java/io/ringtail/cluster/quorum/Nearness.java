@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The order in which replicas are read from: members by how fast they answer, then members that have just joined, then
- * those of other data centers. Confined to the loop.
+ * those that are late, then those of other data centers. Confined to the loop.
  *
  * <p>A member that has just started has cold caches and code that is not compiled, so reads would wait for it. For
  * {@value #WARM_UP_SECONDS} seconds after this loop first asks about it, it is read from only if there are too few
@@ -19,6 +19,8 @@ final class Nearness {
     /** More than any answer takes. */
     private static final double COLD_NANOS = 1e13;
     /** More than that. */
+    private static final double LATE_NANOS = 1e14;
+    /** More still. */
     private static final double FAR_NANOS = 1e15;
 
     private final long selfId;
@@ -48,7 +50,10 @@ final class Nearness {
             return -1;
         }
         boolean isFar = ring.datacenters().areSeveral() && ring.datacenterOf(selfId) != ring.datacenterOf(memberId);
-        return latency.meanNanos(memberId) / advantage + (isCold(memberId) ? COLD_NANOS : 0) + (isFar ? FAR_NANOS : 0);
+        return latency.meanNanos(memberId) / advantage
+                + (isCold(memberId) ? COLD_NANOS : 0)
+                + (latency.isLate(memberId) ? LATE_NANOS : 0)
+                + (isFar ? FAR_NANOS : 0);
     }
 
     private boolean isCold(long memberId) {

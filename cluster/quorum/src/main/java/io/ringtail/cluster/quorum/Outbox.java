@@ -30,6 +30,8 @@ final class Outbox {
     final AwaitingReads confirmationReads = new AwaitingReads();
     /** The epoch whose ring the confirmations were planned on. */
     long confirmationsEpoch;
+    /** The last tick that the member has told in a {@code READ_REPLY}. */
+    long tick;
     /** Whether the loop has it in its list of what to send. */
     boolean listed;
 

@@ -13,12 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerLatency {
     private static final double MEAN_WEIGHT = 0.05;
     private static final double STEP = 0.05;
+    private static final int LAST_RESORT_FACTOR = 4;
     private static final long HEDGE_MIN_NANOS = 3_000_000;
     private static final long HEDGE_MAX_NANOS = 250_000_000;
 
     private static final class Estimate {
         double meanNanos;
         double slowNanos = 10_000_000;
+        boolean isLate;
     }
 
     private final Map<Long, Estimate> estimates = new ConcurrentHashMap<>();
@@ -36,6 +38,15 @@ final class PeerLatency {
         estimate.slowNanos = Math.clamp(estimate.slowNanos, HEDGE_MIN_NANOS, HEDGE_MAX_NANOS);
     }
 
+    /** A member is late from a hedge until one of its requests ends. */
+    void setLate(long memberId, boolean isLate) {
+        of(memberId).isLate = isLate;
+    }
+
+    boolean isLate(long memberId) {
+        return of(memberId).isLate;
+    }
+
     double meanNanos(long memberId) {
         return of(memberId).meanNanos;
     }
@@ -47,7 +58,8 @@ final class PeerLatency {
     }
 
     /** After how long a read that has not been answered is asked of somebody else too. */
-    long hedgeNanos(long memberId) {
-        return (long) of(memberId).slowNanos;
+    long hedgeNanos(long memberId, boolean isLastResort) {
+        long slowNanos = (long) of(memberId).slowNanos;
+        return isLastResort ? Math.min(HEDGE_MAX_NANOS, LAST_RESORT_FACTOR * slowNanos) : slowNanos;
     }
 }

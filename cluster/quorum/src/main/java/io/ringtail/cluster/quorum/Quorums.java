@@ -241,6 +241,11 @@ public final class Quorums {
         outboxes.beginTurn();
     }
 
+    /** Hedges for another kind of request, which takes its own time. */
+    public Hedges newHedges(Loop loop) {
+        return new Hedges(loop, new PeerLatency(), outboxes);
+    }
+
     /** What is under way for clients may occupy. */
     public MemoryBudget memory() {
         return memory;

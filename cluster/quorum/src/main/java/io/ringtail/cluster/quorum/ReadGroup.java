@@ -32,6 +32,7 @@ public final class ReadGroup {
     private int doubtfulCount;
     private boolean repeated;
     private boolean hasUnanswered;
+    private boolean hasLate;
     private boolean isByStamps = true;
     private final boolean isOfClient;
     private @Nullable Runnable whenDone;
@@ -91,14 +92,25 @@ public final class ReadGroup {
         return isByStamps;
     }
 
-    /** {@link #doubted} because a replica is slow or lost, or an entry stays open. */
+    /** {@link #doubted} because a replica is lost, or an entry stays open. */
     void unanswered(int read) {
         hasUnanswered = true;
         doubted(read);
     }
 
+    /** {@link #doubted} because a replica is late, and another may be asked. */
+    void late(int read) {
+        hasLate = true;
+        doubted(read);
+    }
+
     /** Whether each doubt is that of a write which this node is about to have, as far as it can tell. */
     public boolean isOnlyOvertaken() {
+        return !hasUnanswered && !hasLate;
+    }
+
+    /** Whether each doubt is that of such a write, or of a replica that is late. */
+    public boolean mayBeShownAgain() {
         return !hasUnanswered;
     }
 

@@ -21,6 +21,14 @@ public interface ReadListener {
         return null;
     }
 
+    /** Whether the replicas are asked if they have held the record since before the read. */
+    default boolean asksIfUnchanged() {
+        return false;
+    }
+
+    /** They have, so the record was the newest at the call that began the read. Comes just before {@link #read}. */
+    default void unchanged() {}
+
     /** Whether the read serves the entry that other reads of its key wait for. */
     default boolean passesEntries() {
         return false;

@@ -90,6 +90,8 @@ final class ReadOperation {
 
     int answered;
     int outstanding;
+    /** How many of the answers are of before the read; negative if one has been replaced since. */
+    int unchanged;
     int attempt;
     /** How many reads this has been. */
     int uses;
@@ -248,6 +250,7 @@ final class ReadOperation {
     }
 
     void fetches(int candidate) {
+        unchanged = Integer.MIN_VALUE;
         fetching[candidate] = true;
         tellsVersions[candidate] = false;
         outstanding++;
@@ -413,6 +416,7 @@ final class ReadOperation {
         nextCandidate = 0;
         answered = 0;
         outstanding = 0;
+        unchanged = 0;
         repairing = false;
         holders = 0;
         sides = null;

@@ -33,6 +33,9 @@ final class ReadRepair {
             node.clock().observe(newest);
         }
         int behind = operation.countHolders();
+        if (behind == 0 && operation.unchanged == operation.answered && operation.listener != null) {
+            operation.listener.unchanged();
+        }
         if (behind == 0 || node.has(Flaw.NO_READ_REPAIR)) {
             reads.end(operation, null);
             return;

@@ -5,6 +5,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.replica.Refusal;
 import io.ringtail.cluster.replica.ReplicaFormat;
 import io.ringtail.engine.record.Record;
@@ -39,6 +40,11 @@ final class ReadSender {
 
     /** Asks another member for its record, or for its versions only. */
     void post(ReadOperation operation, int candidate, boolean digestOnly) {
+        post(operation, candidate, digestOnly, false);
+    }
+
+    /** @param asksSince only within the call that begins the read, so that the member's tick is older than the read */
+    void post(ReadOperation operation, int candidate, boolean digestOnly, boolean asksSince) {
         operation.note(operation.candidates[candidate], digestOnly ? "ask version" : "ask record", null);
         operation.asked(candidate, digestOnly);
         Outbox outbox = node.outboxes().of(operation.candidates[candidate]);
@@ -46,7 +52,10 @@ final class ReadSender {
             sendAfterWrites(outbox);
             outbox.readEntries.epoch = operation.epoch;
         }
-        add(outbox, operation, candidate, wantedFlags(operation, candidate) | strictFlag(operation));
+        int since = asksSince && node.calls().version(outbox.memberId) >= ProtocolVersion.READ_TICKS
+                ? ReplicaFormat.ENTRY_SINCE
+                : 0;
+        add(outbox, operation, candidate, wantedFlags(operation, candidate) | strictFlag(operation) | since);
     }
 
     /** Asks for the record of a member that has answered with versions. */
@@ -61,7 +70,11 @@ final class ReadSender {
     }
 
     private void add(Outbox outbox, ReadOperation operation, int candidate, int flags) {
-        outbox.addRead(operation, candidate).writeByte(flags).writeKey(operation.key);
+        MessageWriter entry = outbox.addRead(operation, candidate).writeByte(flags);
+        if ((flags & ReplicaFormat.ENTRY_SINCE) != 0) {
+            entry.writeLong(outbox.tick);
+        }
+        entry.writeKey(operation.key);
         if (outbox.readsAreMany()) {
             sendAfterWrites(outbox);
         }
@@ -128,7 +141,7 @@ final class ReadSender {
         }
 
         @Override
-        void hedge() {
+        protected void hedge() {
             for (int i = 0; i < operations.length; i++) {
                 ReadOperation operation = operations[i];
                 if (isAwaited(i) && !operation.repairing && !operation.isAnswered()) {
@@ -167,6 +180,10 @@ final class ReadSender {
                     if (awaited) {
                         operation.distrust(candidate);
                     }
+                }
+                if (answer == ReplicaFormat.ANSWER_UNCHANGED) {
+                    answer = body.readByte();
+                    operation.unchanged += awaited ? 1 : 0;
                 }
                 switch (answer) {
                     case ReplicaFormat.ANSWER_DIGEST -> {
@@ -208,6 +225,9 @@ final class ReadSender {
                 if (awaited && isAwaited(i)) {
                     reads.evaluate(operation);
                 }
+            }
+            if (body.remaining() == Long.BYTES) {
+                node.outboxes().unlisted(memberId).tick = body.readLong();
             }
             body.finish();
         }

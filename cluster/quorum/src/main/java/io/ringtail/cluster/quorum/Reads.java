@@ -68,7 +68,7 @@ final class Reads {
         if (pendingCount >= MAX_BEGUN || !waiting.isEmpty()) {
             waiting.add(new Waiting(Arrays.copyOf(key.bytes(), key.size()), level, leavesValue, listener));
         } else {
-            begin(key, level, leavesValue, nowNanos, listener);
+            begin(key, level, leavesValue, nowNanos, listener, listener.asksIfUnchanged());
         }
     }
 
@@ -83,7 +83,8 @@ final class Reads {
             Waiting next;
             while (pendingCount < MAX_BEGUN && (next = waiting.poll()) != null) {
                 try {
-                    begin(waitingKey.setEncoded(next.key, 0, next.key.length), next.level, next.leavesValue, nowNanos, next.listener);
+                    waitingKey.setEncoded(next.key, 0, next.key.length);
+                    begin(waitingKey, next.level, next.leavesValue, nowNanos, next.listener, false);
                 } catch (QuorumException e) {
                     next.listener.read(answers.scratch().clear(), e.getMessage());
                 }
@@ -93,7 +94,9 @@ final class Reads {
         }
     }
 
-    private void begin(Key key, @Nullable ConsistencyLevel level, boolean leavesValue, long nowNanos, ReadListener listener) {
+    private void begin(
+            Key key, @Nullable ConsistencyLevel level, boolean leavesValue, long nowNanos, ReadListener listener,
+            boolean asksSince) {
         ReadOperation operation = pool.poll();
         if (operation == null) {
             operation = new ReadOperation(repair::repairEnded);
@@ -111,7 +114,7 @@ final class Reads {
             finish(operation);
             throw e;
         }
-        ask(operation);
+        ask(operation, asksSince);
     }
 
     /**
@@ -176,16 +179,16 @@ final class Reads {
     }
 
     /** Asks the first ones: the nearest for the record, the others for versions. */
-    private void ask(ReadOperation operation) {
+    private void ask(ReadOperation operation, boolean asksSince) {
         int use = operation.uses;
         try {
-            askFirst(operation);
+            askFirst(operation, asksSince);
         } catch (OutOfMemoryError e) {
             giveUp(operation, use);
         }
     }
 
-    private void askFirst(ReadOperation operation) {
+    private void askFirst(ReadOperation operation, boolean asksSince) {
         Requirement parts = operation.parts;
         if (parts != null) {
             askParts(operation, parts);
@@ -196,7 +199,7 @@ final class Reads {
         // Others first, so that their answers are under way when this node's own is looked at.
         int first = operation.candidates[0] == node.selfId() ? 1 : 0;
         for (int i = first; i < needed; i++) {
-            sender.post(operation, i, i != 0);
+            sender.post(operation, i, i != 0, asksSince);
         }
         if (first == 1) {
             local.read(operation, 0);
@@ -381,7 +384,7 @@ final class Reads {
             end(operation, e.getMessage());
             return;
         }
-        ask(operation);
+        ask(operation, false);
     }
 
     void end(ReadOperation operation, @Nullable String failure) {

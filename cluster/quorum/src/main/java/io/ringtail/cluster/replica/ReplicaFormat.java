@@ -39,6 +39,8 @@ public final class ReplicaFormat {
 
     /** Of a read's entry: it is part of a majority, and waits for {@link UnappliedKeys}. */
     public static final int ENTRY_STRICT = 8;
+    /** Of a read's entry: a tick of the replica follows, and the reply ends with a new one. */
+    public static final int ENTRY_SINCE = 16;
 
     /**
      * In a read's answer: the versions; the record; to be asked again with {@link #ENTRY_MAY_BLOCK}; the disk failed;
@@ -53,6 +55,8 @@ public final class ReplicaFormat {
 
     /** Stands before one of those: the replica may have forgotten writes of the key. */
     public static final int ANSWER_AMNESIA = 5;
+    /** Stands before a digest or a record: the key has not changed since the tick of its entry. */
+    public static final int ANSWER_UNCHANGED = 6;
 
     /**
      * In a write's answer, in place of the hybrid time that hides an entry: it is too far ahead of this node's clock;

@@ -65,6 +65,7 @@ final class ReplicaReads {
     private final Key[] keys = new Key[ReplicaData.PREFETCH_MAX];
 
     private final int[] entryFlags = new int[ReplicaData.PREFETCH_MAX];
+    private final long[] sinceTicks = new long[ReplicaData.PREFETCH_MAX];
     private Record record = new Record();
 
     ReplicaReads(ReplicaContext node, ReplicaReplies replies) {
@@ -99,12 +100,15 @@ final class ReplicaReads {
         List<Integer> waiting = null;
         List<Key> waitingKeys = null;
         long waitingBytes = 0;
+        boolean wantsTick = false;
         out.writeInt(count);
         for (int first = 0; first < count; first += ReplicaData.PREFETCH_MAX) {
             int ahead = Math.min(ReplicaData.PREFETCH_MAX, count - first);
             readReads(body, ahead);
             for (int i = 0; i < ahead; i++) {
                 int flags = entryFlags[i];
+                boolean asksSince = (flags & ReplicaFormat.ENTRY_SINCE) != 0;
+                wantsTick |= asksSince;
                 if (hasAmnesia(from, keys[i].token(), keys[i].token())) {
                     out.writeByte(ANSWER_AMNESIA);
                 }
@@ -129,6 +133,9 @@ final class ReplicaReads {
                 if (waiting != null) {
                     throw new MalformedMessageException("a read that may wait is not the last of its request");
                 }
+                if (asksSince && data.stamps().isUnchangedSince(keys[i], sinceTicks[i])) {
+                    out.writeByte(ReplicaFormat.ANSWER_UNCHANGED);
+                }
                 answer(out, flags, record, digest);
             }
         }
@@ -137,6 +144,9 @@ final class ReplicaReads {
             record = new Record();
         }
         if (waiting == null || waitingKeys == null) {
+            if (wantsTick) {
+                out.writeLong(data.stamps().tick());
+            }
             replies.atTurnEnd(reply);
         } else {
             readLater(reply, waiting, waitingKeys, waitingBytes);
@@ -193,6 +203,7 @@ final class ReplicaReads {
     private void readReads(MessageReader body, int count) {
         for (int i = 0; i < count; i++) {
             entryFlags[i] = body.readByte();
+            sinceTicks[i] = (entryFlags[i] & ReplicaFormat.ENTRY_SINCE) == 0 ? 0 : body.readLong();
             body.readKey(keys[i]);
         }
         data.prefetch(keys, count, true);

@@ -41,6 +41,9 @@ public final class SlotStamp {
         /** Has {@link #look} called soon. */
         void unsettle(int position);
 
+        /** How many {@linkplain Stamps#tick ticks} there have been. */
+        long tickCount();
+
         boolean has(Flaw flaw);
     }
 
@@ -64,6 +67,9 @@ public final class SlotStamp {
     private volatile int readableCount = NOT_IN_SYNC;
 
     private volatile boolean isDoubted;
+
+    /** The count of ticks at the last change. Guarded by this. */
+    private long changedAfterTicks;
 
     /** Whether the changes that the store reports now are those of a stamped proposal. Guarded by the slot's stripe. */
     private boolean isStoring;
@@ -106,6 +112,7 @@ public final class SlotStamp {
     }
 
     private void changed() {
+        changedAfterTicks = keeper.tickCount();
         boolean isInSync = isNamed() && window == 0;
         readableCount = isInSync ? through : NOT_IN_SYNC;
         if (isInSync) {
@@ -154,6 +161,11 @@ public final class SlotStamp {
     /** The count at which the slot is in sync, or {@link #NOT_IN_SYNC}. */
     public int readableCount() {
         return readableCount;
+    }
+
+    /** Whether the slot has been in sync at its present stamp since before the tick of that number. */
+    synchronized boolean isUnchangedSince(long tickNumber) {
+        return readableCount != NOT_IN_SYNC && changedAfterTicks < tickNumber;
     }
 
     /** Whether this node has stored nothing that a replica in sync at a stamp lacks. */

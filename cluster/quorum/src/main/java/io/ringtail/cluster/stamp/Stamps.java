@@ -9,6 +9,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Stripes;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,10 @@ public final class Stamps {
     private final Set<Flaw> flaws;
     private final AtomicLong names;
     private final Keeper keeper = new Keeper();
+    /** Random, so that a tick from before the node's start means nothing. */
+    private final long tickOrigin;
+
+    private final AtomicLong tickCount = new AtomicLong();
 
     /** A bit for each slot that has a stamp to be looked at. */
     private final AtomicLongArray unsettled = new AtomicLongArray(HashSlot.COUNT / Long.SIZE);
@@ -39,6 +44,22 @@ public final class Stamps {
         this.ringView = ringView;
         this.names = names;
         this.flaws = flaws;
+        tickOrigin = names.get();
+    }
+
+    /** Names the present moment, without a clock. */
+    public long tick() {
+        return tickOrigin + tickCount.incrementAndGet();
+    }
+
+    /** After a key has been read: whether its slot has been in sync, and has not changed, since a {@link #tick}. */
+    public boolean isUnchangedSince(Key key, long tick) {
+        long number = tick - tickOrigin;
+        // Another thread may have stored a record, and not yet its count.
+        return number <= tickCount.get()
+                && !store.writeLock().isHeldByOther(Stripes.of(key))
+                && layout().of(key) instanceof SlotStamp stamp
+                && stamp.isUnchangedSince(number);
     }
 
     /** That of the newest ring. */
@@ -107,6 +128,11 @@ public final class Stamps {
             if ((unsettled.get(word) & 1L << position) == 0) {
                 unsettled.accumulateAndGet(word, 1L << position, (bits, bit) -> bits | bit);
             }
+        }
+
+        @Override
+        public long tickCount() {
+            return tickCount.get();
         }
 
         @Override

@@ -35,9 +35,9 @@ class AwaitingReadsTest {
         assertThat(gathered.count()).isEqualTo(8);
         AwaitingReads reads = gathered.take();
         assertThat(reads.confirmBefore(2)).isEqualTo(2);
-        reads.doubt(true);
+        reads.doubt(ReadGroup::doubted);
         assertThat(reads.confirmBefore(5)).isEqualTo(2);
-        reads.doubt(true);
+        reads.doubt(ReadGroup::doubted);
         assertThat(second.isDone()).isTrue();
         assertThat(first.isDone()).isFalse();
         assertThat(reads.confirmBefore(8)).isEqualTo(2);
@@ -53,8 +53,8 @@ class AwaitingReadsTest {
         gathered.add(group, 0);
         gathered.add(group, 2);
         AwaitingReads reads = gathered.take();
-        reads.doubt(true);
-        reads.doubt(true);
+        reads.doubt(ReadGroup::doubted);
+        reads.doubt(ReadGroup::doubted);
         assertThat(group.doubtfulReplies()).hasToString("{0, 2}");
         assertThat(group.isDone()).isFalse();
     }
@@ -70,7 +70,7 @@ class AwaitingReadsTest {
         AwaitingReads reads = gathered.take();
         first.whenDone(() -> {
             while (!reads.allTold()) {
-                reads.doubt(true);
+                reads.doubt(ReadGroup::doubted);
             }
         });
         assertThat(reads.confirmBefore(4)).isEqualTo(4);

@@ -59,7 +59,7 @@ class HedgesTest {
         }
 
         @Override
-        void hedge() {
+        protected void hedge() {
             hedged++;
             if (isFirst) {
                 hedges.sent(new LargeRequest(false));

@@ -21,6 +21,11 @@ final class SlotStampTest {
 
     private final SlotStamp.Keeper keeper = new SlotStamp.Keeper() {
         @Override
+        public long tickCount() {
+            return 0;
+        }
+
+        @Override
         public long newBase(int slot) {
             return hasAmnesia ? 0 : ++names;
         }

@@ -3,8 +3,8 @@ package io.ringtail.server.job;
 import io.ringtail.engine.record.HashSlot;
 
 /**
- * The slots that the clients of one event loop keep writing. Other replicas would seldom confirm a read of such a slot,
- * so the read goes into the leader's group. Confined to the loop.
+ * The slots that one event loop keeps writing, for its own clients or those of other nodes. Other replicas would seldom
+ * confirm a read of such a slot, so the read goes into the leader's group. Confined to the loop.
  */
 public final class BusySlots {
 
@@ -15,7 +15,7 @@ public final class BusySlots {
     private int[] writtenMillis = {};
     private int allOpenLanes;
 
-    /** A pipeline has jobs under way for a slot. */
+    /** A pipeline or another node has jobs under way for a slot. */
     public void opened(int slot) {
         if (openLanes.length == 0) {
             openLanes = new int[HashSlot.COUNT];

@@ -1,6 +1,7 @@
 package io.ringtail.server.job;
 
 import io.ringtail.cluster.route.Places;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queue that a job is to run in. Immutable.
@@ -9,4 +10,21 @@ import io.ringtail.cluster.route.Places;
  * @param copies how many nodes have the job's writes when another member answers
  * @param isWide whether the job may touch other slots too
  */
-public record Destination(long memberId, int slot, boolean isLed, int copies, boolean isWide) {}
+public record Destination(long memberId, int slot, boolean isLed, int copies, boolean isWide, Way way) {
+    /** How the member runs the job. */
+    public enum Way {
+        IN_GROUP,
+        /** This node lacks the key, and the member reads it as for its own clients. */
+        AS_READ,
+        /** The same for a brief read, which may also follow its client's writes into their group. */
+        EITHER;
+
+        /** The way of a batch with jobs of both ways; null if they need a batch each. */
+        public @Nullable Way with(Way other) {
+            if (this == EITHER || this == other) {
+                return other;
+            }
+            return other == EITHER ? this : null;
+        }
+    }
+}

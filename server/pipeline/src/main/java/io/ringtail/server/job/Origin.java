@@ -4,6 +4,8 @@ package io.ringtail.server.job;
 public enum Origin {
     /** A client has sent it, or it is a part of what a client has sent. */
     CLIENT,
+    /** Another member has sent it for a client, whom only that member's pause holds up. */
+    MEMBER,
     /** The slow log gets the whole command, of which this job is a part or the first try. */
     TRY,
     /** The command has run before, and was counted then. */
@@ -14,14 +16,14 @@ public enum Origin {
     WATCHER;
 
     public boolean isCounted() {
-        return this == CLIENT || this == TRY;
+        return this == CLIENT || this == MEMBER || this == TRY;
     }
 
     public boolean isLoggedIfSlow() {
-        return this == CLIENT;
+        return this == CLIENT || this == MEMBER;
     }
 
     public boolean heedsPause() {
-        return this != WATCHER;
+        return this != WATCHER && this != MEMBER;
     }
 }

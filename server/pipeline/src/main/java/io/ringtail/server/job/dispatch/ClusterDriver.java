@@ -1,6 +1,7 @@
 package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Job;
@@ -25,9 +26,7 @@ record ClusterDriver(
 
     @Override
     public JobState run(Job job, ReplyWriter reply) {
-        if (!job.isAnnounced()
-                && isReadOfBusySlot(job)
-                && placement.queueAt(job, LocalRuns.firstSlot(job), true) instanceof ForOwner leaving) {
+        if (isOutrun(job) && placement.queueAt(job, LocalRuns.firstSlot(job), true) instanceof ForOwner leaving) {
             local.announce(job);
             return leaving;
         }
@@ -41,6 +40,19 @@ record ClusterDriver(
         return execution.mayBlock()
                 ? local.runHere(job, job.origin(), reply)
                 : placement.run(job, reply, Followers.NONE);
+    }
+
+    /** Whether the job is a read that has not begun, and that writes would overtake before it is confirmed. */
+    private boolean isOutrun(Job job) {
+        if (!job.isAnnounced()) {
+            return isReadOfBusySlot(job);
+        }
+        if (execution.mayBlock() || job.client().isPlaced() || !job.isBriefRead()) {
+            return false;
+        }
+        return job.findings().has(Finding.OUTRUN)
+                ? JobRoutes.suitsGroup(job)
+                : job.findings().has(Finding.PROXIED) && isReadOfBusySlot(job);
     }
 
     private boolean isReadOfBusySlot(Job job) {

@@ -22,7 +22,6 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
-import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
@@ -39,7 +38,8 @@ import io.ringtail.server.session.Tracker;
  * Takes a job of a cluster as far as it gets without waiting. It runs the job, and when a run ends with a {@link
  * Restart}, it gets what was missing or finds the job's route. Pipelines and the queues of slots use it alike.
  *
- * <p>Reads and blind writes of one key run at once. Any other job is routed first. Confined to its event loop.
+ * <p>Reads of this node's keys and blind writes of one key run at once. Any other job is routed first. Confined to its
+ * event loop.
  */
 final class JobPlacement {
 
@@ -112,7 +112,7 @@ final class JobPlacement {
         if (!describeScripts(job)) {
             return Wait.POSTPONED;
         }
-        if (!command.has(CommandFlag.READONLY) || command.has(CommandFlag.NO_MULTI) || announcesMisses()) {
+        if (!command.has(CommandFlag.READONLY) || command.has(CommandFlag.NO_MULTI) || routes.announcesMisses()) {
             client.reply.forbidShowing();
         }
         if (!writes && findings.isOvertaken()) {
@@ -128,16 +128,17 @@ final class JobPlacement {
         return beginWrite(job, followers);
     }
 
-    /** An unconfirmed read may have to run again, and its event could not be taken back. */
-    private boolean announcesMisses() {
-        return runner.services.messaging().eventFlags().indexOf(KeyEvent.KEYMISS.kind()) >= 0;
-    }
-
     /** Until earlier writes have ended, no store shows a clearing, and nobody counts the copies of a write. */
-    private static JobState beginRead(Job job) {
+    private JobState beginRead(Job job) {
         PendingOperations pending = job.client().pending;
         boolean waits = job.command().has(CommandFlag.COUNTS_COPIES) ? pending.hasWrites() : pending.hasBarrier();
-        return waits ? Wait.BEHIND : JobState.READY;
+        if (waits) {
+            return Wait.BEHIND;
+        }
+        if (routes.seemsForeign(job) && routes.route(job, job.client(), false) instanceof Route.AtOwner replica) {
+            return overtakesPending(job) ? Wait.BEHIND : leaveFor(job, replica);
+        }
+        return JobState.READY;
     }
 
     private JobState beginWrite(Job job, Followers followers) {
@@ -264,7 +265,7 @@ final class JobPlacement {
         if (!pending.isEmpty() && (routes.followsAll(job) || (!destination.isLed() && pending.hasWrites()))) {
             return Wait.BEHIND;
         }
-        if (destination.isLed()) {
+        if (destination.isLed() && destination.way() == Destination.Way.IN_GROUP) {
             execution.owners().countOwnCommand();
         }
         if (destination.isWide()) {

@@ -12,15 +12,18 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
+import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Destination;
+import io.ringtail.server.job.Destination.Way;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.session.Tracker;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -41,6 +44,7 @@ final class JobRoutes {
 
     private final Execution execution;
     private final BusySlots busySlots;
+    private final Messaging messaging;
     private final Predicate<Key> mayBeHeard;
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private final Footprint footprint = new Footprint();
@@ -49,6 +53,7 @@ final class JobRoutes {
         this.plan = new Plan(call);
         this.execution = call.execution();
         this.busySlots = busySlots;
+        this.messaging = messaging;
         this.mayBeHeard = messaging::mayHearCommands;
     }
 
@@ -56,6 +61,8 @@ final class JobRoutes {
     Route route(Job job, ClientState client, boolean isQueued) {
         describe(job);
         note(Trait.QUEUED, isQueued);
+        // A read without a session has been handed back, or runs here for another node.
+        note(Trait.TRAVELS, job.session() != null && mayTravel(job));
         note(Trait.EXCLUDES_WRITERS, client.intent.writes());
         return Router.route(plan, traits, execution.owners().placesOf(client));
     }
@@ -63,9 +70,29 @@ final class JobRoutes {
     /** Routes a job that has left its pipeline, or that has to queue behind one that has. */
     Route routeToQueue(Job job, ClientState client, boolean needsLocks) {
         describe(job);
-        traits.add(Trait.EXCLUDES_WRITERS);
+        note(Trait.TRAVELS, mayTravel(job));
+        note(Trait.EXCLUDES_WRITERS, !job.isBriefRead() || suitsGroup(job));
         note(Trait.NEEDS_LOCKS, needsLocks);
         return Router.route(plan, traits, execution.owners().placesOf(client));
+    }
+
+    private boolean mayTravel(Job job) {
+        return job.isBriefRead() && !reachesEverything(job.command()) && !announcesMisses();
+    }
+
+    /** An unconfirmed or a forwarded read may have to run again, and its event could not be taken back. */
+    boolean announcesMisses() {
+        return messaging.eventFlags().indexOf(KeyEvent.KEYMISS.kind()) >= 0;
+    }
+
+    /** Whether the job is a client's read, and this node may lack its first key. Hashes no key on three nodes. */
+    boolean seemsForeign(Job job) {
+        BitSet foreign = execution.owners().readers.foreignSlots();
+        return !foreign.isEmpty()
+                && job.session() != null
+                && job.isRead()
+                && job.command().firstKey() == 1
+                && foreign.get(LocalRuns.firstSlot(job));
     }
 
     private void describe(Job job) {
@@ -130,13 +157,23 @@ final class JobRoutes {
         boolean isWide = !Router.haveOneSlot(plan) || reachesEverything(job);
         return switch (route) {
             case Route.AtOwner(long memberId, int keyIndex, int slot, boolean isLed) -> {
-                int copies = memberId == Places.SELF ? 0 : execution.owners().copiesOf(client, plan.get(keyIndex));
-                yield new Destination(memberId, slot, isLed, copies, isWide);
+                Way way = wayOf(job, client);
+                int copies = memberId == Places.SELF || way == Way.AS_READ
+                        ? 0
+                        : execution.owners().copiesOf(client, plan.get(keyIndex));
+                yield new Destination(memberId, slot, isLed, copies, isWide, way);
             }
             case Route.NoLeader _ ->
-                new Destination(Places.NOBODY, plan.getFirst().slot(), true, 0, isWide);
+                new Destination(Places.NOBODY, plan.getFirst().slot(), true, 0, isWide, Way.IN_GROUP);
             case Route.QuorumRead _, Route.UnderLocks _, Route.InParts _ -> null;
         };
+    }
+
+    private Way wayOf(Job job, ClientState client) {
+        if (!Router.isForeignRead(plan, traits, execution.owners().placesOf(client))) {
+            return Way.IN_GROUP;
+        }
+        return suitsGroup(job) ? Way.EITHER : Way.AS_READ;
     }
 
     /** Whether the job may use more than the keys that it names. */
@@ -183,11 +220,19 @@ final class JobRoutes {
             return !queued.any(each -> !isOnNamedKeys(each) && !each.has(CommandFlag.SCRIPT));
         }
         if (job.isRead()) {
-            return isBriefRead(command);
+            return isBriefRead(command) || seemsForeign(job);
         }
         // A write of several slots that reads nothing would have to read its keys at the leader.
         boolean isBlind = command.has(CommandFlag.OVERWRITES) || command.has(CommandFlag.KEYWISE);
         return command.has(CommandFlag.SCRIPT) || (isOnNamedKeys(command) && (!isBlind || Router.haveOneSlot(plan)));
+    }
+
+    /** A walk that has just run on an event loop is known to be short. */
+    static boolean suitsGroup(Job read) {
+        return isBriefRead(read.command())
+                || (read.findings().has(Finding.OUTRUN)
+                        && Plan.hasOneKey(read.command())
+                        && !reachesEverything(read.command()));
     }
 
     /** Whether a read takes about as long as its reply is. A group gives up a read whose reply grows large. */

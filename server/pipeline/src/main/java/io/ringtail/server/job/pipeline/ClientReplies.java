@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientReplies implements HeldReply.Owner {
 
-    public static final int SHOWINGS_MAX = 3;
+    /** A showing that a write has overtaken counts twice. */
+    public static final int SHOWINGS_MAX = 6;
 
     /** So many turns may wait for other nodes before the client is no longer read. */
     private static final int MANY = 128;

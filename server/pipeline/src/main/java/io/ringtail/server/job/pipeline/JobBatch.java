@@ -27,7 +27,7 @@ public final class JobBatch {
         MOVED,
         /** The first of them has no leader, and needs several locks. */
         IN_PARTS,
-        /** The first of them is a read that takes too long for a group. */
+        /** The first of them is a read that takes too long for a group, or whose reply is too large. */
         TOO_LONG,
         /** The replies so far are large enough for one message, or have waited long enough. */
         FULL
@@ -45,7 +45,7 @@ public final class JobBatch {
 
     public static final int JOBS_MAX = 256;
 
-    private static final int REPLY_BYTES_MAX = 1 << 20;
+    public static final int REPLY_BYTES_MAX = 1 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(JobBatch.class);
 
     public final int slot;
@@ -71,6 +71,11 @@ public final class JobBatch {
 
     public int answeredCount() {
         return answeredCount;
+    }
+
+    /** Of the jobs that are answered. */
+    public long replyBytes() {
+        return replyBytes;
     }
 
     public Rest rest() {

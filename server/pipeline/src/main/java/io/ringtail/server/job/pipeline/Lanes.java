@@ -7,8 +7,10 @@ import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.server.job.Destination;
+import io.ringtail.server.job.Destination.Way;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,10 @@ import org.slf4j.LoggerFactory;
  * The jobs that have left one pipeline and are not answered, and the pipeline's rule of order: a job waits for earlier
  * jobs only where they may touch the same slot, and it rather queues behind them at that slot's owner. Confined to the
  * event loop.
+ *
+ * <p>Replies leave in order, so those of forwarded reads may pile up here. Such a read therefore gets a share of {@link
+ * JobBatch#REPLY_BYTES_MAX} that falls with its distance from the oldest job. If its reply is larger, it waits until it
+ * is the oldest job itself.
  */
 final class Lanes {
 
@@ -30,6 +36,9 @@ final class Lanes {
     private static final int BYTES_MAX = 1 << 20;
 
     private static final int BATCH_BYTES_MAX = 256 << 10;
+    /** So that the last of them may still have a reply of 8 KiB. */
+    private static final int READ_LANES_MAX = 128;
+
     private static final long RETRY_MILLIS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
@@ -57,7 +66,13 @@ final class Lanes {
     private final ClientState client;
     private final Listener listener;
     private IntObjectHashMap<Lane> bySlot = new IntObjectHashMap<>(2);
+    /** The oldest job that is not answered, and all later ones. */
+    private ArrayDeque<Entry> inOrder = new ArrayDeque<>(0);
+
+    private int nextNumber;
     private int jobCount;
+    /** Of lanes that a forwarded read has opened. */
+    private int readLaneCount;
     /** Of jobs that may touch other slots than that of their lane. */
     private int wideCount;
 
@@ -78,9 +93,10 @@ final class Lanes {
         return bytes;
     }
 
-    /** The map never shrinks by itself. */
+    /** The map and the queue never shrink by themselves. */
     void trim() {
         if (bySlot.isEmpty()) {
+            inOrder = new ArrayDeque<>(0);
             bySlot = new IntObjectHashMap<>(2);
         }
     }
@@ -94,7 +110,7 @@ final class Lanes {
         if (job.reach() == Footprint.Reach.NOTHING) {
             return Order.RUN;
         }
-        if (job.slotCount() == 0 || jobCount >= JOBS_MAX || bytes >= BYTES_MAX) {
+        if (job.slotCount() == 0 || jobCount >= JOBS_MAX || bytes >= BYTES_MAX || readLaneCount >= READ_LANES_MAX) {
             return Order.WAIT;
         }
         boolean hasLane = bySlot.containsKey(job.slot(0));
@@ -113,7 +129,8 @@ final class Lanes {
     void add(Job job, Destination to) {
         Lane lane = bySlot.get(to.slot());
         if (lane == null) {
-            lane = new Lane(to.slot());
+            lane = new Lane(to.slot(), to.way() != Way.IN_GROUP);
+            readLaneCount += lane.isOfRead ? 1 : 0;
             bySlot.put(to.slot(), lane);
             loop.owners().laneOpened(to.slot());
         }
@@ -123,14 +140,30 @@ final class Lanes {
         lane.add(job, to);
     }
 
+    private void wakeOldest() {
+        while (!inOrder.isEmpty() && inOrder.element().job.state() == JobState.ANSWERED) {
+            inOrder.remove();
+        }
+        if (inOrder.peek() instanceof Entry oldest && oldest.whenOldest instanceof Runnable send) {
+            oldest.whenOldest = null;
+            loop.turns().beforeTurnEnds(send);
+        }
+    }
+
     private static final class Entry {
         final Job job;
         final boolean isWide;
+        final int number;
         /** Null if the job's route may be out of date. */
         @Nullable
         Destination routed;
 
-        Entry(Job job, boolean isWide) {
+        /** Null unless the job waits until it is the oldest. */
+        @Nullable
+        Runnable whenOldest;
+
+        Entry(Job job, boolean isWide, int number) {
+            this.number = number;
             this.job = job;
             this.isWide = isWide;
         }
@@ -145,6 +178,7 @@ final class Lanes {
     private final class Lane {
 
         final int slot;
+        final boolean isOfRead;
         private final ArrayDeque<Entry> entries = new ArrayDeque<>(2);
         private final Runnable send = this::send;
         /** Whether the jobs go at the end of this turn, so that their routes are fresh. */
@@ -152,7 +186,8 @@ final class Lanes {
         /** Until when the jobs wait for an owner that takes them; 0 before they have had to. */
         private long dueNanos;
 
-        Lane(int slot) {
+        Lane(int slot, boolean isOfRead) {
+            this.isOfRead = isOfRead;
             this.slot = slot;
         }
 
@@ -161,7 +196,8 @@ final class Lanes {
                 isGathering = true;
                 loop.turns().beforeTurnEnds(send);
             }
-            Entry entry = new Entry(job, to.isWide());
+            Entry entry = new Entry(job, to.isWide(), nextNumber++);
+            inOrder.add(entry);
             entry.routed = isGathering ? to : null;
             entries.add(entry);
         }
@@ -215,11 +251,16 @@ final class Lanes {
             List<Job> jobs = new ArrayList<>(Math.min(entries.size(), jobsMax));
             long batchBytes = 0;
             boolean takesMore = true;
+            Way way = to.way();
             for (Entry entry : entries) {
                 takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX;
                 if (takesMore && !jobs.isEmpty()) {
                     Destination its = destination(entry);
-                    takesMore = its != null && its.memberId() == to.memberId() && its.slot() == to.slot();
+                    Way shared = its != null && its.memberId() == to.memberId() && its.slot() == to.slot()
+                            ? way.with(its.way())
+                            : null;
+                    takesMore = shared != null;
+                    way = shared == null ? way : shared;
                 }
                 entry.routed = null;
                 if (takesMore) {
@@ -229,7 +270,22 @@ final class Lanes {
             }
             JobBatch.Client of =
                     new JobBatch.Client(client.readLevel(), client.writeLevel(), client.acceptances(), client.trace());
-            loop.owners().send(new JobBatch(to.slot(), of, jobs, this::ended), to, client);
+            if (way == Way.IN_GROUP) {
+                loop.owners().send(new JobBatch(to.slot(), of, jobs, this::ended), to, client);
+                return;
+            }
+            int earlierCount = entries.element().number - inOrder.element().number;
+            JobBatch reads = new JobBatch(to.slot(), of, jobs, earlierCount == 0 ? this::ended : this::endedWithShare);
+            loop.owners().sendReads(reads, to, client, JobBatch.REPLY_BYTES_MAX / (1 + earlierCount));
+        }
+
+        private void endedWithShare(JobBatch reads) {
+            if (reads.rest() != JobBatch.Rest.TOO_LONG || reads.answeredCount() > 0) {
+                ended(reads);
+            } else {
+                entries.element().whenOldest = send;
+                wakeOldest();
+            }
         }
 
         private void ended(JobBatch batch) {
@@ -293,11 +349,13 @@ final class Lanes {
             wideCount -= first.isWide ? 1 : 0;
             bytes -= first.job.bytes();
             listener.answered(first.job);
+            wakeOldest();
         }
 
         private void goOn() {
             if (entries.isEmpty()) {
                 bySlot.remove(slot);
+                readLaneCount -= isOfRead ? 1 : 0;
                 loop.owners().laneClosed(slot);
             } else {
                 loop.turns().beforeTurnEnds(send);

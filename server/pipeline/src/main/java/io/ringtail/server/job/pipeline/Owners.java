@@ -11,6 +11,9 @@ public interface Owners {
     /** The batch ends later, and not within this call. */
     void send(JobBatch batch, Destination to, ClientState client);
 
+    /** The same for reads of keys that this node lacks. Those whose replies exceed so many bytes are handed back. */
+    void sendReads(JobBatch batch, Destination to, ClientState client, int replyBytesMax);
+
     /** How many jobs a member takes in one batch. */
     int batchJobsMax(long memberId);
 

@@ -101,7 +101,12 @@ public final class ShownReads {
 
     /** How often the repeated reads may be shown. A write that has overtaken them is here by then, as a rule. */
     public int showingsOfRepeat() {
-        return group().isOnlyOvertaken() ? showings - 1 : 0;
+        return group().mayBeShownAgain() ? Math.max(0, showings - (group().isOnlyOvertaken() ? 2 : 1)) : 0;
+    }
+
+    /** Whether writes have overtaken the last showing too, while all replicas have answered in time. */
+    public boolean areOutrun() {
+        return showingsOfRepeat() == 0 && group().isOnlyOvertaken();
     }
 
     public Caller caller() {

@@ -5,6 +5,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.AnswerAhead;
@@ -28,6 +29,7 @@ import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.session.Caller;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,8 @@ public final class ForwardedJobs {
     private final DataLoop links;
     private final Dispatcher dispatcher;
     private final LoopQueue queues;
+    private final ObjIntConsumer<JobBatch> reads;
+    private final Acceptances noWrites = new Acceptances();
     private final EarlyJobs early;
     private final MessageWriter out = new MessageWriter();
     private Caller lastCaller = Caller.elsewhere("node", null, 0, 2);
@@ -53,7 +57,14 @@ public final class ForwardedJobs {
     /** A job, and the error that it gets in place of a run; null if it can run. */
     private record Received(Job job, @Nullable String refusal) {}
 
-    public ForwardedJobs(Services services, DataLoop links, Dispatcher dispatcher, LoopQueue queues) {
+    /** @param reads runs a batch of reads without locks, and is told how large their replies may be */
+    public ForwardedJobs(
+            Services services,
+            DataLoop links,
+            Dispatcher dispatcher,
+            LoopQueue queues,
+            ObjIntConsumer<JobBatch> reads) {
+        this.reads = reads;
         this.services = services;
         this.links = links;
         this.dispatcher = dispatcher;
@@ -65,16 +76,15 @@ public final class ForwardedJobs {
 
     /** The requests stay in this copy of the message. */
     private static MessageReader own(MessageReader in) {
-        byte[] body = new byte[in.remaining()];
-        System.arraycopy(in.array(), in.skip(body.length), body, 0, body.length);
+        byte[] body = JobMessages.rest(in);
         return new MessageReader().wrap(body, 0, body.length);
     }
 
     private void jobs(ReplyPath from, long id, MessageReader in) {
-        Acceptances acceptances = links.acceptances(from.memberId(), in.readLong());
+        long clientName = in.readLong();
         int slot = in.readVarint(HashSlot.COUNT - 1);
-        JobBatch.Client client =
-                new JobBatch.Client(JobMessages.readLevel(in), JobMessages.readLevel(in), acceptances, null);
+        ConsistencyLevel readLevel = JobMessages.readLevel(in);
+        ConsistencyLevel writeLevel = JobMessages.readLevel(in);
         int count = in.readVarint(JobBatch.JOBS_MAX);
         if (count == 0) {
             throw new MalformedMessageException("a batch without jobs");
@@ -89,7 +99,20 @@ public final class ForwardedJobs {
                 jobs.add(received.job);
             }
         }
+        if (in.remaining() > 0 && from.version() >= ProtocolVersion.FORWARDED_READS) {
+            int replyBytesMax = in.readVarint(JobBatch.REPLY_BYTES_MAX);
+            in.finish();
+            JobBatch made =
+                    new JobBatch(slot, new JobBatch.Client(readLevel, writeLevel, noWrites, null), jobs, batch -> {
+                        jobCount -= jobs.size();
+                        answerJobs(from, id, batch, count);
+                    });
+            runReads(made, refusal, replyBytesMax);
+            return;
+        }
         in.finish();
+        Acceptances acceptances = links.acceptances(from.memberId(), clientName);
+        JobBatch.Client client = new JobBatch.Client(readLevel, writeLevel, acceptances, null);
         AnswerAhead ahead = new AnswerAhead(
                 from,
                 acceptances,
@@ -99,13 +122,29 @@ public final class ForwardedJobs {
                         new JobReplies.Summary(count, true, JobBatch.Rest.NONE)));
         JobBatch made = new JobBatch(slot, client, jobs, batch -> {
             jobCount -= jobs.size();
+            if (!batch.jobs.getFirst().isRead()) {
+                dispatcher.busySlots().written(slot, links.execution().view().nowMillis());
+            }
+            dispatcher.busySlots().closed(slot);
             ahead.end(() -> answerJobs(from, id, batch, count));
         });
+        dispatcher.busySlots().opened(slot);
         if (jobs.size() == count) {
             made.answerAhead(ahead);
         }
         if (admit(made, refusal)) {
             queues.add(made);
+        }
+    }
+
+    private void runReads(JobBatch batch, @Nullable String refusal, int replyBytesMax) {
+        for (int i = 0; refusal == null && i < batch.jobs.size(); i++) {
+            if (!batch.jobs.get(i).isBriefRead()) {
+                throw new MalformedMessageException(batch.jobs.get(i).command().fullName() + " among forwarded reads");
+            }
+        }
+        if (admit(batch, refusal)) {
+            reads.accept(batch, replyBytesMax);
         }
     }
 
@@ -129,19 +168,20 @@ public final class ForwardedJobs {
         JobMessages.Sent sent = JobMessages.read(in);
         CommandTable table = services.table();
         Caller caller = caller(protocolVersion, database, sent.user());
+        caller = sent.noTouch() ? caller.withoutTouch() : caller;
         Command command = null;
         for (Request request : sent.requests()) {
             command = table.resolve(request);
             String error = refusal(command, request, sent.isTransaction());
             if (error != null) {
-                return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, null), error);
+                return new Received(Job.of(Origin.MEMBER, caller, table.require(Job.EXEC), Job.EXEC, null), error);
             }
         }
         if (sent.isTransaction() || command == null) {
             QueuedTransaction queued = QueuedTransaction.of(table, sent.requests(), sent.watched());
-            return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
+            return new Received(Job.of(Origin.MEMBER, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
         }
-        Job job = Job.of(Origin.CLIENT, caller, command, sent.requests().getFirst(), null);
+        Job job = Job.of(Origin.MEMBER, caller, command, sent.requests().getFirst(), null);
         if (job.isRead() && !sent.isBriefRead()) {
             job.findings().lockReads();
             job.findings().note(Finding.NEEDS_REPLICA);

@@ -3,6 +3,7 @@ package io.ringtail.server.job.queue;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.submit.SubmittedWrites;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.Key;
@@ -16,6 +17,7 @@ import io.ringtail.server.session.Topic;
 import io.ringtail.server.session.Transaction;
 import io.ringtail.server.session.WatchedKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ final class JobMessages {
     private static final int TRANSACTION = 1;
     private static final int HAS_USER = 2;
     private static final int BRIEF_READ = 4;
+    private static final int NO_TOUCH = 8;
 
     /** The user of scripts, if it is restricted. */
     record User(String name, String permissions) {}
@@ -37,11 +40,19 @@ final class JobMessages {
     record Sent(
             boolean isTransaction,
             boolean isBriefRead,
+            boolean noTouch,
             List<Request> requests,
             List<WatchedKey> watched,
             @Nullable User user) {}
 
     private JobMessages() {}
+
+    /** Copies what is left of a message. */
+    static byte[] rest(MessageReader in) {
+        int size = in.remaining();
+        int offset = in.skip(size);
+        return Arrays.copyOfRange(in.array(), offset, offset + size);
+    }
 
     static MessageWriter writeLevels(MessageWriter out, JobBatch.Client client) {
         return out.writeText(name(client.readLevel())).writeText(name(client.writeLevel()));
@@ -68,8 +79,16 @@ final class JobMessages {
         return version;
     }
 
+    /** Writes a JOBS from its slot on, for a member of a version. */
+    static void write(MessageWriter out, JobBatch batch, long nowMillis, int version) {
+        writeLevels(out.writeVarint(batch.slot), batch.client).writeVarint(batch.jobs.size());
+        for (int i = 0; i < batch.jobs.size(); i++) {
+            write(writeCaller(out, batch.jobs.get(i)), batch.jobs.get(i), nowMillis, version);
+        }
+    }
+
     /** Writes the job from its flags on. */
-    static void write(MessageWriter out, Job job, long nowMillis) {
+    static void write(MessageWriter out, Job job, long nowMillis, int version) {
         QueuedTransaction queued = job.queued();
         boolean hasScripts = queued == null
                 ? job.command().has(CommandFlag.SCRIPT)
@@ -78,7 +97,8 @@ final class JobMessages {
                 hasScripts && job.caller().isRestricted() ? job.caller().principal() : null;
         out.writeByte((queued == null ? 0 : TRANSACTION)
                 | (user == null ? 0 : HAS_USER)
-                | (job.isBriefRead() ? BRIEF_READ : 0));
+                | (job.isBriefRead() ? BRIEF_READ : 0)
+                | (job.caller().noTouch() && version >= ProtocolVersion.FORWARDED_READS ? NO_TOUCH : 0));
         if (queued == null) {
             writeRequest(out.writeVarint(1), job.request());
             out.writeVarint(0);
@@ -118,7 +138,7 @@ final class JobMessages {
 
     /** Reads what {@link #write} wrote. */
     static Sent read(MessageReader in) {
-        int flags = in.readVarint(TRANSACTION | HAS_USER | BRIEF_READ);
+        int flags = in.readVarint(TRANSACTION | HAS_USER | BRIEF_READ | NO_TOUCH);
         int count = in.readVarint(Transaction.MAX_COMMANDS);
         boolean isTransaction = (flags & TRANSACTION) != 0;
         if (!isTransaction && count != 1) {
@@ -142,7 +162,7 @@ final class JobMessages {
         User user = (flags & HAS_USER) == 0
                 ? null
                 : new User(Topic.text(in.readBytes(in.remaining())), Topic.text(in.readBytes(in.remaining())));
-        return new Sent(isTransaction, (flags & BRIEF_READ) != 0, requests, watched, user);
+        return new Sent(isTransaction, (flags & BRIEF_READ) != 0, (flags & NO_TOUCH) != 0, requests, watched, user);
     }
 
     private static Request readRequest(MessageReader in) {

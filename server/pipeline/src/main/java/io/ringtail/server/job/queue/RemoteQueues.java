@@ -58,7 +58,10 @@ public final class RemoteQueues {
         }
         boolean isSent;
         try {
-            write(batch, links.execution().owners().nameOf(client), isWhole);
+            write(
+                    batch,
+                    links.execution().owners().nameOf(client),
+                    links.calls().version(to.memberId()));
             isSent = links.calls().send(to.memberId(), out, timeoutMillis, new Sent(batch, to, client, timeoutMillis));
         } catch (OutOfMemoryError e) {
             isSent = false;
@@ -81,18 +84,16 @@ public final class RemoteQueues {
         batch.handBack(why);
     }
 
-    private void write(JobBatch batch, long clientName, boolean isWhole) {
+    private void write(JobBatch batch, long clientName, int version) {
+        boolean isWhole = version >= ProtocolVersion.JOBS;
         long nowMillis = links.execution().view().nowMillis();
         Calls.begin(out, isWhole ? MessageType.JOBS : MessageType.FORWARD).writeLong(clientName);
         if (!isWhole) {
             JobMessages.writeLevels(JobMessages.writeCaller(out, batch.next()), batch.client);
-            JobMessages.write(out, batch.next(), nowMillis);
+            JobMessages.write(out, batch.next(), nowMillis, version);
             return;
         }
-        JobMessages.writeLevels(out.writeVarint(batch.slot), batch.client).writeVarint(batch.jobs.size());
-        for (int i = 0; i < batch.jobs.size(); i++) {
-            JobMessages.write(JobMessages.writeCaller(out, batch.jobs.get(i)), batch.jobs.get(i), nowMillis);
-        }
+        JobMessages.write(out, batch, nowMillis, version);
     }
 
     /** Waits for the answer to one batch. */
@@ -124,8 +125,7 @@ public final class RemoteQueues {
             }
             // What this node's clients write next comes after what the jobs wrote.
             links.node().clock().observe(in.readLong());
-            byte[] body = new byte[in.remaining()];
-            System.arraycopy(in.array(), in.skip(body.length), body, 0, body.length);
+            byte[] body = JobMessages.rest(in);
             JobReplies.Summary summary = type == MessageType.JOBS_REPLY
                     ? JobReplies.read(body, batch.jobs)
                     : JobReplies.readForward(body, batch.next());

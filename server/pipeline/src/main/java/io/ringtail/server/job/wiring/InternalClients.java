@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Makes and runs the jobs of one event loop that have no connection. Confined to the loop. */
 final class InternalClients {
     private static final Logger LOG = LoggerFactory.getLogger(InternalClient.class);
-    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
+    static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
     final Services services;
     final JobLoop loop;

@@ -2,6 +2,7 @@ package io.ringtail.server.job.wiring;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.protocol.ReplyWriter;
@@ -22,6 +23,7 @@ import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.job.queue.ForwardedJobs;
 import io.ringtail.server.job.queue.LoopQueue;
 import io.ringtail.server.job.queue.RemoteQueues;
+import io.ringtail.server.job.queue.RemoteReads;
 import io.ringtail.server.job.run.ErrorReplies;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Caller;
@@ -55,6 +57,7 @@ public final class Pipelines implements Owners, Delegates {
     private final JobLoop loop;
     private final LoopQueue queues;
     private final @Nullable RemoteQueues remote;
+    private final @Nullable RemoteReads remoteReads;
     private final BlockedJob.Context ofBlocked;
 
     public Pipelines(Context context, Dispatcher dispatcher) {
@@ -68,8 +71,10 @@ public final class Pipelines implements Owners, Delegates {
                 context.services, context.timers, context.blockedClients, clients, queues, dispatcher.statistics());
         DataLoop links = context.links;
         remote = links == null ? null : new RemoteQueues(links, context.turns);
+        remoteReads = links == null ? null : new RemoteReads(links, context.turns, dispatcher);
         if (links != null) {
-            ForwardedJobs ignored = new ForwardedJobs(context.services, links, dispatcher, queues);
+            ProxiedReads proxied = new ProxiedReads(loop, dispatcher, context.memory);
+            ForwardedJobs ignored = new ForwardedJobs(context.services, links, dispatcher, queues, proxied::run);
         }
     }
 
@@ -88,6 +93,15 @@ public final class Pipelines implements Owners, Delegates {
             queues.add(batch);
         } else {
             Objects.requireNonNull(remote).send(batch, to, client);
+        }
+    }
+
+    @Override
+    public void sendReads(JobBatch batch, Destination to, ClientState client, int replyBytesMax) {
+        if (remoteReads != null && remoteReads.areTakenBy(to.memberId())) {
+            remoteReads.send(batch, to.memberId(), replyBytesMax);
+        } else {
+            send(batch, to, client);
         }
     }
 
@@ -133,6 +147,9 @@ public final class Pipelines implements Owners, Delegates {
         List<Job> jobs = reads.stream()
                 .map(read -> clients.job(Origin.RETRY, shown.caller(), read))
                 .toList();
+        if (shown.areOutrun()) {
+            jobs.forEach(read -> read.findings().note(Finding.OUTRUN));
+        }
         clients.runSoon(jobs, state, shown.showingsOfRepeat(), replied);
     }
 

@@ -24,7 +24,8 @@ import java.util.stream.IntStream;
 /**
  * Runs made-up commands, whose arguments are slots and whose reply is their request. {@code incr} leaves for the owner
  * of its first slot. {@code get} and {@code set} run here or queue, {@code mget} cannot queue, {@code ping} touches
- * nothing, and {@code dbsize} touches everything. Confined to the test's thread.
+ * nothing, and {@code dbsize} touches everything. {@code farget} reads a key that the node lacks. Confined
+ * to the test's thread.
  */
 final class FakeExecutor implements JobExecutor {
 
@@ -35,7 +36,7 @@ final class FakeExecutor implements JobExecutor {
     long ownerId = 7;
 
     FakeExecutor() {
-        for (String name : List.of("incr", "set", "ping", "dbsize", "get", "mget")) {
+        for (String name : List.of("incr", "set", "ping", "dbsize", "get", "mget", "farget")) {
             Command command = table.add(name, -1, _ -> {});
             if (name.endsWith("get")) {
                 command.flags(CommandFlag.READONLY);
@@ -74,7 +75,7 @@ final class FakeExecutor implements JobExecutor {
     @Override
     public JobState run(Job job, ReplyWriter reply) {
         job.announced();
-        if (job.command().name().equals("incr")) {
+        if (List.of("incr", "farget").contains(job.command().name())) {
             return new ForOwner(route(job, job.client()));
         }
         if (job.command().name().equals("set")) {
@@ -98,7 +99,12 @@ final class FakeExecutor implements JobExecutor {
     @Override
     public Destination route(Job job, ClientState client) {
         return new Destination(
-                ownerId, Integer.parseInt(word(job, 1)), true, 2, job.request().count() > 2);
+                ownerId,
+                Integer.parseInt(word(job, 1)),
+                true,
+                2,
+                job.request().count() > 2,
+                job.command().name().equals("farget") ? Destination.Way.EITHER : Destination.Way.IN_GROUP);
     }
 
     @Override

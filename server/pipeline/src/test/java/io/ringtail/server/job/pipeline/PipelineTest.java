@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,7 @@ class PipelineTest {
     private static final class FakeOwners implements Owners {
         final List<JobBatch> batches = new ArrayList<>();
         final Set<Integer> lanes = new HashSet<>();
+        final List<Integer> allowedKibibytes = new ArrayList<>();
         long lastMemberId;
         int jobsMax = JobBatch.JOBS_MAX;
 
@@ -59,6 +61,12 @@ class PipelineTest {
         public void send(JobBatch batch, Destination to, ClientState state) {
             batches.add(batch);
             lastMemberId = to.memberId();
+        }
+
+        @Override
+        public void sendReads(JobBatch batch, Destination to, ClientState state, int replyBytesMax) {
+            allowedKibibytes.add(replyBytesMax >> 10);
+            send(batch, to, state);
         }
 
         @Override
@@ -229,6 +237,41 @@ class PipelineTest {
         assertThat(pipeline.replies().heldBytes()).isZero();
         assertThat(pipeline.holdsNothing()).isTrue();
         assertThat(allocator.metric().usedHeapMemory()).isZero();
+    }
+
+    @Test
+    void aForwardedReadThatExceedsItsShareWaitsUntilItIsTheOldest() {
+        send("farget 1;farget 2;farget 3");
+        assertThat(owners.allowedKibibytes).containsExactly(1024, 512, 341);
+        batchOf(2).handBack(JobBatch.Rest.TOO_LONG);
+        batchOf(3).handBack(JobBatch.Rest.TOO_LONG);
+        settle();
+        assertThat(underWay()).isEqualTo("farget 1");
+
+        answer(1);
+        assertThat(underWay()).isEqualTo("farget 2");
+        assertThat(owners.allowedKibibytes).endsWith(1024);
+        batchOf(2).handBack(JobBatch.Rest.TOO_LONG);
+        asides.removeFirst().run();
+        settle();
+        answer(3);
+        assertThat(replies).containsExactly("farget 1", "aside farget 2", "farget 3");
+    }
+
+    @Test
+    void forwardedReadsShareTheBatchOfTheirClientsWrites() {
+        send("farget 1;incr 1;farget 1");
+        assertThat(underWay()).isEqualTo("farget 1;incr 1;farget 1");
+        assertThat(owners.allowedKibibytes).isEmpty();
+        answerAll();
+    }
+
+    @Test
+    void aLongPipelineForwardsItsReadsInWindows() {
+        send(IntStream.range(0, 300).mapToObj(slot -> "farget " + slot).collect(Collectors.joining(";")));
+        assertThat(owners.batches).hasSize(128);
+        answerAll();
+        assertThat(replies).hasSize(300);
     }
 
     @ParameterizedTest
