@@ -18,7 +18,7 @@ final class SimulatedScale {
     private static final int FILL_PIPELINE = 16;
 
     /** The first and the last batches of a client meet fewer others, so it needs several. */
-    private static final int BATCHES_PER_CLIENT_MIN = 6;
+    private static final int BATCHES_PER_CLIENT_MIN = 24;
 
     private static final int OPERATIONS_PER_CLIENT = 60;
 
