@@ -86,9 +86,6 @@ public final class ProtocolVersion {
     /** From which on slots have stamps, and replicas store every proposal from their own copies. */
     public static final int STAMPS = 13;
 
-    /** From which on answers may come over the answering loop's own link, also inside a proposal. */
-    public static final int PAIRED_LINKS = 13;
-
     /** From which on a topology may have search indexes, and nodes exchange their change lists. */
     public static final int SEARCH = 13;
 
@@ -116,6 +113,9 @@ public final class ProtocolVersion {
 
     /** From which on a link that is not used may go without pings. */
     public static final int RESTING_LINKS = 14;
+
+    /** From which on the handshake names loops, so that answers may come over the answering loop's own link. */
+    public static final int PAIRED_LINKS = 14;
 
     private static final String PROPERTY = "ringtail.protocol.version";
 

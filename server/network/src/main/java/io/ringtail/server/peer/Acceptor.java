@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.ringtail.cluster.transport.Pairing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,12 +126,19 @@ final class Acceptor {
         return true;
     }
 
-    /** The loop for a connection that has entered: the one that has the fewest. */
-    LoopLinks assign(Handshake.Purpose purpose) {
-        LoopLinks chosen = control;
-        if (purpose == Handshake.Purpose.DATA && !data.isEmpty()) {
-            chosen = Collections.min(data, Comparator.comparingInt(links -> perLoop.getOrDefault(links, 0)));
+    /** The loop that serves a connection. A node that names no loop gets the one that has the fewest connections. */
+    LoopLinks serving(Handshake.Purpose purpose, @Nullable LoopName asking) {
+        if (purpose == Handshake.Purpose.CONTROL || data.isEmpty()) {
+            return control;
         }
+        return asking == null
+                ? Collections.min(data, Comparator.comparingInt(links -> perLoop.getOrDefault(links, 0)))
+                : data.get(Pairing.servingLoop(asking.number(), data.size()));
+    }
+
+    /** The loop for a connection that has entered. */
+    LoopLinks assign(Handshake.Purpose purpose, @Nullable LoopName asking) {
+        LoopLinks chosen = serving(purpose, asking);
         perLoop.merge(chosen, 1, Integer::sum);
         return chosen;
     }

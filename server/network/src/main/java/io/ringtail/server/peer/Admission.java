@@ -1,6 +1,7 @@
 package io.ringtail.server.peer;
 
 import io.netty.channel.Channel;
+import io.ringtail.cluster.message.ProtocolVersion;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Locale;
@@ -109,10 +110,15 @@ final class Admission implements PeerSocket.User {
         Guard guard = network.guard();
         // A node without a key is asked for the cluster's id, so strangers are not told it.
         Handshake.Identity self = guard.isOn() ? network.identity().ofNoCluster() : network.identity();
+        LoopName serving = loopOf(from) == null ? null : acceptor.serving(from.purpose(), loopOf(from)).name();
         return from.key() == null
-                ? new Handshake.Challenge(version, from.hasSecret(), self, network.nonce())
+                ? new Handshake.Challenge(version, from.hasSecret(), self, network.nonce(), null, false, serving)
                 : new Handshake.Challenge(version, from.hasSecret(), self, network.nonce(),
-                        guard.known().ownKey().publicKey(), guard.known().isAnyKeyless());
+                        guard.known().ownKey().publicKey(), guard.known().isAnyKeyless(), serving);
+    }
+
+    private @Nullable LoopName loopOf(Handshake.Hello from) {
+        return version >= ProtocolVersion.PAIRED_LINKS && from.purpose() == Handshake.Purpose.DATA ? from.loop() : null;
     }
 
     private void proved(byte[] proof) {
@@ -154,7 +160,7 @@ final class Admission implements PeerSocket.User {
         } else {
             state = State.MOVING;
             acceptor.forget(this);
-            LoopLinks chosen = acceptor.assign(from.purpose());
+            LoopLinks chosen = acceptor.assign(from.purpose(), loopOf(from));
             target = chosen;
             network.admitted(from);
             network.isRefusedNoMore(subject());
@@ -218,7 +224,7 @@ final class Admission implements PeerSocket.User {
         }
         state = State.DONE;
         socket.pass(accepted.pass());
-        chosen.accept(socket, from.identity().nodeId(), version);
+        chosen.accept(socket, from.identity().nodeId(), version, loopOf(from));
         network.metrics().link(from.identity().nodeId()).protocolVersion = from.versionMax();
         byte[] ready = Handshake.encodeReady(accepted.answer());
         socket.queue(ready, 0, ready.length);

@@ -20,11 +20,8 @@ final class Frames {
     static final byte PONG = 1;
     static final int PING_SIZE = 9;
 
-    /** Eight random bytes that name the connection that carries them. */
+    /** A node of version 13 offers to pair connections by it. Without an answer it leaves them unpaired. */
     static final byte NAME = 78;
-
-    /** The name of a connection that the sending loop has accepted. Its maker learns so where that connection ends. */
-    static final byte ECHO = 80;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

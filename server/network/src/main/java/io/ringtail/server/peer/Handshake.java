@@ -50,6 +50,7 @@ final class Handshake {
     private static final int FLAG_SECRET = 1;
     private static final int FLAG_KEY = 2;
     private static final int FLAG_KNOWS_KEYLESS = 4;
+    private static final int FLAG_LOOP = 8;
     private static final byte[] NO_PROOF = {};
 
     /** What a connection is for: which kind of loop serves it. */
@@ -92,7 +93,10 @@ final class Handshake {
         }
     }
 
-    /** @param key null in versions that have none */
+    /**
+     * @param key null in versions that have none
+     * @param loop that connects; null for the control loop, and in versions that name none
+     */
     record Hello(
             int versionMin,
             int versionMax,
@@ -101,16 +105,23 @@ final class Handshake {
             Identity identity,
             Nonce nonce,
             String clusterName,
-            NodeKey.@Nullable Public key) {}
+            NodeKey.@Nullable Public key,
+            @Nullable LoopName loop) {
+        Hello(int versionMin, int versionMax, Purpose purpose, boolean hasSecret, Identity identity, Nonce nonce,
+                String clusterName, NodeKey.@Nullable Public key) {
+            this(versionMin, versionMax, purpose, hasSecret, identity, nonce, clusterName, key, null);
+        }
+    }
 
     /**
      * @param key null in versions that have none, and in answers to those
      * @param knowsKeyless whether a member of the sender's cluster may run such a version
+     * @param loop that will serve the connection; null if HELLO has named none, and in versions that name none
      */
     record Challenge(int version, boolean hasSecret, Identity identity, Nonce nonce, NodeKey.@Nullable Public key,
-            boolean knowsKeyless) {
+            boolean knowsKeyless, @Nullable LoopName loop) {
         Challenge(int version, boolean hasSecret, Identity identity, Nonce nonce) {
-            this(version, hasSecret, identity, nonce, null, false);
+            this(version, hasSecret, identity, nonce, null, false, null);
         }
     }
 
@@ -120,35 +131,42 @@ final class Handshake {
 
     static byte[] encode(Hello hello) {
         byte[] name = hello.clusterName().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(64 + name.length + sizeOf(hello.key()))
+        ByteBuffer out = ByteBuffer.allocate(64 + name.length + sizeOf(hello.key(), hello.loop()))
                 .put(HELLO)
                 .putLong(MAGIC)
                 .putShort((short) hello.versionMin())
                 .putShort((short) hello.versionMax())
                 .put((byte) hello.purpose().ordinal())
-                .put((byte) flags(hello.hasSecret(), hello.key()));
+                .put((byte) flags(hello.hasSecret(), hello.key(), hello.loop()));
         hello.identity().write(out);
         out.putLong(hello.nonce().high()).putLong(hello.nonce().low());
-        return endWith(out.put((byte) name.length).put(name), hello.key());
+        return endWith(out.put((byte) name.length).put(name), hello.key(), hello.loop());
     }
 
-    private static int flags(boolean hasSecret, NodeKey.@Nullable Public key) {
-        return (hasSecret ? FLAG_SECRET : 0) | (key == null ? 0 : FLAG_KEY);
+    private static int flags(boolean hasSecret, NodeKey.@Nullable Public key, @Nullable LoopName loop) {
+        return (hasSecret ? FLAG_SECRET : 0) | (key == null ? 0 : FLAG_KEY) | (loop == null ? 0 : FLAG_LOOP);
     }
 
-    private static int sizeOf(NodeKey.@Nullable Public key) {
-        return key == null ? 0 : NodeKey.SIZE;
+    private static int sizeOf(NodeKey.@Nullable Public key, @Nullable LoopName loop) {
+        return (key == null ? 0 : NodeKey.SIZE) + (loop == null ? 0 : LoopName.SIZE);
     }
 
-    private static byte[] endWith(ByteBuffer out, NodeKey.@Nullable Public key) {
+    private static byte[] endWith(ByteBuffer out, NodeKey.@Nullable Public key, @Nullable LoopName loop) {
         if (key != null) {
             key.write(out);
+        }
+        if (loop != null) {
+            loop.write(out);
         }
         return out.array();
     }
 
     private static NodeKey.@Nullable Public readKey(ByteBuffer in, int flags) {
         return (flags & FLAG_KEY) == 0 ? null : NodeKey.Public.read(in);
+    }
+
+    private static @Nullable LoopName readLoop(ByteBuffer in, int flags) {
+        return (flags & FLAG_LOOP) == 0 ? null : LoopName.read(in);
     }
 
     /** Whether it begins as a HELLO of any version does. */
@@ -165,7 +183,7 @@ final class Handshake {
         return Frames.intAt(hello, offset + 9) & 0xFFFF;
     }
 
-    /** @throws FrameException when it is none; bytes behind the key are a later version's */
+    /** @throws FrameException when it is none; bytes behind the loop are a later version's */
     static Hello decodeHello(byte[] bytes, int offset, int size) {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes, offset, size);
@@ -192,20 +210,22 @@ final class Handshake {
                     identity,
                     nonce,
                     new String(name, StandardCharsets.UTF_8),
-                    readKey(in, flags));
+                    readKey(in, flags),
+                    readLoop(in, flags));
         } catch (BufferUnderflowException e) {
             throw new FrameException("HELLO of " + size + " bytes");
         }
     }
 
     static byte[] encode(Challenge challenge) {
-        ByteBuffer out = ByteBuffer.allocate(52 + sizeOf(challenge.key()))
+        ByteBuffer out = ByteBuffer.allocate(52 + sizeOf(challenge.key(), challenge.loop()))
                 .put(CHALLENGE)
                 .putShort((short) challenge.version())
-                .put((byte) (flags(challenge.hasSecret(), challenge.key())
+                .put((byte) (flags(challenge.hasSecret(), challenge.key(), challenge.loop())
                         | (challenge.knowsKeyless() ? FLAG_KNOWS_KEYLESS : 0)));
         challenge.identity().write(out);
-        return endWith(out.putLong(challenge.nonce().high()).putLong(challenge.nonce().low()), challenge.key());
+        out.putLong(challenge.nonce().high()).putLong(challenge.nonce().low());
+        return endWith(out, challenge.key(), challenge.loop());
     }
 
     static Challenge decodeChallenge(byte[] bytes, int offset, int size) {
@@ -220,7 +240,8 @@ final class Handshake {
                     Identity.read(in),
                     new Nonce(in.getLong(), in.getLong()),
                     readKey(in, flags),
-                    (flags & FLAG_KNOWS_KEYLESS) != 0);
+                    (flags & FLAG_KNOWS_KEYLESS) != 0,
+                    readLoop(in, flags));
         } catch (BufferUnderflowException e) {
             throw new FrameException("CHALLENGE of " + size + " bytes");
         }

@@ -1,7 +1,8 @@
 package io.ringtail.server.peer;
 
-import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.transport.Pairing;
+import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.TransportListener;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * unread stop it from being read, and end the connection when one more comes to those that are more than
  * {@value PeerOptions#LARGE_QUEUES} times {@code peer-queue-bytes}.
  *
- * <p>If this loop's own link to the peer ends at the loop that has made this connection, the two are <i>paired</i>. The
- * answers of commands then go over the own link, so that a turn has one write for each peer and not two.
+ * <p>If this loop's own link to the peer ends at the loop that has made this connection, the two are
+ * {@linkplain Pairing paired}.
  */
 final class IncomingLink implements PeerSocket.User, ReplyPath {
     private final LoopLinks links;
@@ -23,8 +24,8 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
     private final long memberId;
     private final int version;
 
-    /** 0 until the peer has told it. */
-    private long name;
+    /** Null for a control loop, and for a peer that names no loops. */
+    private final @Nullable LoopName asking;
 
     private @Nullable OutgoingLink partner;
 
@@ -34,11 +35,12 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
     /** When the peer's control link last answered, by the loop's pulse. */
     private long runningMillis;
 
-    IncomingLink(LoopLinks links, PeerSocket socket, long memberId, int version) {
+    IncomingLink(LoopLinks links, PeerSocket socket, long memberId, int version, @Nullable LoopName asking) {
         this.links = links;
         this.socket = socket;
         this.memberId = memberId;
         this.version = version;
+        this.asking = asking;
         runningMillis = links.pulseMillis();
     }
 
@@ -62,23 +64,22 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
         return partner != null && isOpen();
     }
 
-    long name() {
-        return name;
+    boolean isFrom(long member, LoopName loop) {
+        return memberId == member && loop.equals(asking) && isOpen();
     }
 
-    /** Answers may be lost with the own link, and the peer has to learn that from this connection. */
-    void partnerClosed() {
+    void pairWith(OutgoingLink own) {
+        partner = own;
+    }
+
+    void close() {
         partner = null;
         socket.close();
     }
 
-    PeerSocket socket() {
-        return socket;
-    }
-
     @Override
     public void send(byte[] message, int offset, int size) {
-        if (partner != null && isOfCommands(message[offset]) && partner.carry(message, offset, size)) {
+        if (partner != null && Pairing.carries(message[offset]) && partner.carry(message, offset, size)) {
             return;
         }
         long queued = socket.queuedBytes();
@@ -92,39 +93,14 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
         socket.queue(message, offset, size);
     }
 
-    /** Nobody relies on the order of these answers among others. */
-    private static boolean isOfCommands(byte type) {
-        return type == MessageType.PROPOSE_REPLY.code()
-                || type == MessageType.CONFIRM_REPLY.code()
-                || type == MessageType.JOBS_REPLY.code()
-                || type == MessageType.SUBMIT_REPLY.code()
-                || type == MessageType.COMMIT_REPLY.code()
-                || type == MessageType.LOCK_REPLY.code()
-                || type == MessageType.READ_REPLY.code();
-    }
-
-    private void pair(byte type, long told) {
-        OutgoingLink own = links.outgoing(memberId);
-        if (type == Frames.NAME) {
-            name = told;
-            if (own != null) {
-                own.echo(told);
-            }
-        } else if (own != null && own.pairWith(this, told)) {
-            partner = own;
-        }
-    }
-
     @Override
     public void frame(byte[] bytes, int offset, int size) {
         byte type = bytes[offset];
-        boolean mayPair = version >= ProtocolVersion.PAIRED_LINKS && !links.isControl();
-        if (mayPair && isOfCommands(type)) {
+        if (asking != null && Pairing.carries(type)) {
             links.listener().reply(memberId, bytes, offset, size);
             return;
         }
-        if (mayPair && (type == Frames.NAME || type == Frames.ECHO) && size == Frames.PING_SIZE) {
-            pair(type, Frames.longAt(bytes, offset + 1));
+        if (type == Frames.NAME && version < ProtocolVersion.PAIRED_LINKS && size == Frames.PING_SIZE) {
             return;
         }
         if (Frames.isReply(type)) {
@@ -145,17 +121,27 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
     /** The connecting side pings when there is nothing else to say: one that is silent for long rests, or is gone. */
     void tick() {
         if (wasAsked && links.outgoing(memberId) instanceof OutgoingLink own && own.isLasting()) {
-            own.noteUse();
+            own.wasAsked();
         }
         wasAsked = false;
         runningMillis = links.network().isRunning(memberId) ? links.pulseMillis() : runningMillis;
         long limitMillis = 2L * links.network().options().closeAfterMillis();
-        boolean mayRest = version >= ProtocolVersion.RESTING_LINKS && links.pulseMillis() - runningMillis < limitMillis;
-        if (socket.unexplainedSilenceMillis() > limitMillis + (mayRest ? Rest.MILLIS_MAX : 0)
+        int restMillisMax = links.isControl() ? Pings.WATCHING_MILLIS_MAX : Pings.INTERVAL_MILLIS_MAX;
+        long overdueMillis = socket.unexplainedSilenceMillis() - limitMillis;
+        if (overdueMillis > 0
+                && (overdueMillis > restMillisMax || !mayRest(limitMillis))
                 && socket.channel().config().isAutoRead()) {
             socket.fail("nothing was heard of it for " + socket.silentMillis() + " ms");
         }
         socket.tick();
+    }
+
+    /** Only the connection of a process that still runs can be resting. */
+    private boolean mayRest(long limitMillis) {
+        OutgoingLink own = links.outgoing(memberId);
+        return version >= ProtocolVersion.RESTING_LINKS
+                && links.pulseMillis() - runningMillis < limitMillis
+                && !(asking != null && own != null && own.endsAtOtherProcess(asking));
     }
 
     @Override

@@ -140,7 +140,8 @@ final class Initiation implements PeerSocket.User {
                 reached == null ? links.network().identity() : links.network().identity().ofNoCluster(),
                 links.network().nonce(),
                 options.clusterName(),
-                ownKey));
+                ownKey,
+                links.name()));
         state = State.HELLO_SENT;
         helloNanos = System.nanoTime();
         made.queue(hello, 0, hello.length);
@@ -215,7 +216,7 @@ final class Initiation implements PeerSocket.User {
             links.network().unreached().isOver(noContact());
         }
         OutgoingLink found = link == null ? links.linkOfContact(other.nodeId(), host, port) : link;
-        found.up(made, version, clockAheadMillis);
+        found.up(made, version, received.loop(), clockAheadMillis);
         if (reached != null) {
             reached.accept(other.nodeId());
         }

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.collection.LongObjectHashMap;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
@@ -15,7 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,18 +28,17 @@ import org.jspecify.annotations.Nullable;
  * his own tells {@link #turnStarter} how one begins and calls {@link #endTurn} last in each; else a turn is one
  * iteration of the loop. The messages of a brief turn may {@linkplain Lingering linger}.
  *
- * <p><b>Time.</b> Silence is measured by a pulse of {@value #PULSE_MILLIS} ms that never goes on by more than twice
- * that: when this loop itself was held up, what the peers sent meanwhile is still to be read, and they are not called
- * silent for it.
+ * <p><b>Time.</b> Silence is measured by a pulse of {@value Pings#PULSE_MILLIS} ms that never goes on by more than
+ * twice that: when this loop itself was held up, what the peers sent meanwhile is still to be read, and they are not
+ * called silent for it.
  */
 public final class LoopLinks implements Transport {
-    private static final int PULSE_MILLIS = 50;
     /** Links and attempts by address to nodes that are no members, of one loop. */
     private static final int CONTACTS_MAX = 64;
 
     private final PeerNetwork network;
     private final EventLoopLoop loop;
-    private final boolean control;
+    private final @Nullable LoopName name;
     private final SharedReceiveBuffer receiveBuffer = new SharedReceiveBuffer();
     private final LongObjectHashMap<OutgoingLink> outgoing = new LongObjectHashMap<>();
     private final Set<IncomingLink> incoming = new LinkedHashSet<>();
@@ -56,10 +55,10 @@ public final class LoopLinks implements Transport {
     private long pulseMillis;
     private long pulseNanos;
 
-    LoopLinks(PeerNetwork network, EventLoopLoop loop, boolean control) {
+    LoopLinks(PeerNetwork network, EventLoopLoop loop, @Nullable LoopName name) {
         this.network = network;
         this.loop = loop;
-        this.control = control;
+        this.name = name;
         SingleThreadEventLoop eventLoop = (SingleThreadEventLoop) loop.eventLoop();
         this.turnStarter = () -> eventLoop.executeAfterEventLoopIteration(endTurn);
     }
@@ -137,6 +136,10 @@ public final class LoopLinks implements Transport {
     void atTurnEnd(PeerSocket socket) {
         atTurnEnd.add(socket);
         beginTurn();
+    }
+
+    int pendingWrites() {
+        return atTurnEnd.size();
     }
 
     /** Ends the turn: sends what was queued in it, one write for each connection. */
@@ -262,22 +265,31 @@ public final class LoopLinks implements Transport {
     }
 
     /** Takes over a connection that another node made. @param version of the protocol, as agreed */
-    void accept(PeerSocket socket, long memberId, int version) {
-        IncomingLink link = new IncomingLink(this, socket, memberId, version);
+    void accept(PeerSocket socket, long memberId, int version, @Nullable LoopName asking) {
+        if (asking != null && incoming(memberId, asking) instanceof IncomingLink earlier) {
+            // A loop makes a new connection only when it has given up the old one.
+            earlier.close();
+        }
+        IncomingLink link = new IncomingLink(this, socket, memberId, version, asking);
         socket.establish(this, link, network.metrics().link(memberId), true);
         incoming.add(link);
+        if (outgoing.get(memberId) instanceof OutgoingLink own) {
+            own.maybePair();
+        }
         if (closed) {
             socket.close();
         }
     }
 
-    /** See {@link Rest}. */
-    boolean watches() {
-        return control || network.isFirst(this);
+    Pings.Role role() {
+        if (name == null) {
+            return Pings.Role.CONTROL;
+        }
+        return name.number() == 0 ? Pings.Role.FIRST_LOOP : Pings.Role.OTHER_LOOP;
     }
 
-    int peerCount() {
-        return outgoing.size();
+    int pingIntervalMillis() {
+        return role().intervalMillis(outgoing.size(), network.loopCount());
     }
 
     @Nullable
@@ -285,8 +297,8 @@ public final class LoopLinks implements Transport {
         return outgoing.get(memberId);
     }
 
-    void forEachIncoming(long memberId, Consumer<IncomingLink> action) {
-        incoming.stream().filter(link -> link.memberId() == memberId).forEach(action);
+    @Nullable IncomingLink incoming(long memberId, LoopName asking) {
+        return incoming.stream().filter(link -> link.isFrom(memberId, asking)).findAny().orElse(null);
     }
 
     void incomingClosed(IncomingLink link) {
@@ -311,8 +323,8 @@ public final class LoopLinks implements Transport {
         long now = System.nanoTime();
         long passedMillis = TimeUnit.NANOSECONDS.toMillis(now - pulseNanos);
         pulseNanos += TimeUnit.MILLISECONDS.toNanos(passedMillis);
-        pulseMillis += Math.min(passedMillis, 2 * PULSE_MILLIS);
-        loop.schedule(this::pulse, PULSE_MILLIS);
+        pulseMillis += Math.min(passedMillis, 2 * Pings.PULSE_MILLIS);
+        loop.schedule(this::pulse, Pings.PULSE_MILLIS);
         for (Initiation initiation : List.copyOf(initiations)) {
             initiation.tick();
         }
@@ -322,7 +334,7 @@ public final class LoopLinks implements Transport {
         for (IncomingLink link : incoming) {
             link.tick();
         }
-        if (control) {
+        if (isControl()) {
             network.tick();
         }
     }
@@ -347,7 +359,12 @@ public final class LoopLinks implements Transport {
     }
 
     boolean isControl() {
-        return control;
+        return name == null;
+    }
+
+    /** Null for the control loop. */
+    @Nullable LoopName name() {
+        return name;
     }
 
     TransportListener listener() {
@@ -382,7 +399,7 @@ public final class LoopLinks implements Transport {
     /** Closes the connections that other nodes have made; on the loop. */
     void closeIncoming() {
         for (IncomingLink link : List.copyOf(incoming)) {
-            link.socket().close();
+            link.close();
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.ringtail.server.peer;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.transport.Pairing;
+import io.ringtail.cluster.transport.Pings;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One loop's link to another node: connects, connects again when that failed or the connection broke, and pings when
- * nothing is heard, unless it {@linkplain Rest rests}.
+ * nothing is heard, unless it {@linkplain Pings rests}.
  *
  * <p>Made by {@link LoopLinks}, for each member and for nodes that were contacted by address. Confined to the loop.
  *
@@ -38,15 +40,12 @@ final class OutgoingLink implements PeerSocket.User {
     private static final int BUSY_TIMEOUTS = 4;
 
     private static final long NEVER = Long.MAX_VALUE;
-    private static final int PING_MILLIS = 100;
     private static final int SMALL_BYTES = 64 << 10;
-    private static final int CARRIED_BYTES_MAX = 256 << 10;
 
     private final LoopLinks links;
     private final PeerMetrics.Link counts;
     final long memberId;
-    private final Rest rest = new Rest();
-    private long doubtsSeen;
+    private Pings pings;
     private String host;
     private int port;
     /** Whether it is kept up; else it ends with its connection. */
@@ -55,8 +54,8 @@ final class OutgoingLink implements PeerSocket.User {
     private @Nullable PeerSocket socket;
     /** Of the protocol, that is or was last spoken on it. */
     private int version;
-    /** Of the present connection; see {@link IncomingLink}. */
-    private long name;
+    /** The loop at the other end of the present connection, if the peer has named it. */
+    private @Nullable LoopName serving;
 
     private @Nullable IncomingLink partner;
 
@@ -69,8 +68,6 @@ final class OutgoingLink implements PeerSocket.User {
     private long retryNanos;
     private long attemptNanos;
     private long upNanos;
-    private long pingMillis;
-    private long usedMillis;
     /** When the peer has shown itself alive although this link was stuck, by the loop's pulse. */
     private long aliveMillis = NEVER;
 
@@ -83,6 +80,13 @@ final class OutgoingLink implements PeerSocket.User {
         this.counts = links.network().metrics().link(memberId);
         this.retryNanos = System.nanoTime();
         this.attemptNanos = retryNanos - TimeUnit.MILLISECONDS.toNanos(BACKOFF_FIRST_MILLIS);
+        this.pings = newPings();
+    }
+
+    private Pings newPings() {
+        long seed = ThreadLocalRandom.current().nextLong();
+        int timeoutMillis = links.network().options().timeoutMillis();
+        return new Pings(links.role(), counts.doubts, seed, timeoutMillis, links.pulseMillis());
     }
 
     int version() {
@@ -94,7 +98,7 @@ final class OutgoingLink implements PeerSocket.User {
     }
 
     boolean isResting() {
-        return rest.lasts(links.pulseMillis());
+        return pings.rests(links.pulseMillis());
     }
 
     boolean isRemoved() {
@@ -158,7 +162,15 @@ final class OutgoingLink implements PeerSocket.User {
     }
 
     private boolean isStuck(PeerSocket connected) {
-        return connected.unexplainedSilenceMillis() >= Math.max(STUCK_MILLIS, links.network().options().timeoutMillis());
+        return unexplainedSilenceMillis(connected) >= Math.max(STUCK_MILLIS, links.network().options().timeoutMillis());
+    }
+
+    private long silentMillis(PeerSocket connected) {
+        return pings.silentMillis(links.pulseMillis(), connected.heardMillis());
+    }
+
+    private long unexplainedSilenceMillis(PeerSocket connected) {
+        return Math.min(silentMillis(connected), connected.unexplainedSilenceMillis());
     }
 
     private void retry() {
@@ -172,7 +184,7 @@ final class OutgoingLink implements PeerSocket.User {
     }
 
     /** The handshake of an attempt of ours, or of a contact that turned out to be the same node, is done. */
-    void up(PeerSocket connected, int spoken, long clockAheadMillis) {
+    void up(PeerSocket connected, int spoken, @Nullable LoopName servedBy, long clockAheadMillis) {
         if (removed || socket != null) {
             connected.close();
             return;
@@ -183,15 +195,12 @@ final class OutgoingLink implements PeerSocket.User {
         connected.establish(links, this, counts, false);
         counts.clockAheadMillis = clockAheadMillis;
         upNanos = System.nanoTime();
-        pingMillis = links.pulseMillis();
-        usedMillis = pingMillis;
+        pings = newPings();
         aliveMillis = NEVER;
-        rest.end();
         links.network().unreached().isOver(noLink());
         log("link to {} is up", connected);
-        name = ThreadLocalRandom.current().nextLong() | 1;
-        tell(Frames.NAME, name);
-        links.forEachIncoming(memberId, incoming -> echo(incoming.name()));
+        serving = servedBy;
+        maybePair();
         links.listener().linkUp(memberId);
         links.network().peerContacted(memberId);
     }
@@ -245,49 +254,40 @@ final class OutgoingLink implements PeerSocket.User {
             counts.overflows.increment();
             return false;
         }
-        noteUse();
+        pings.asks(links.pulseMillis());
         return connected.queue(message, offset, size, isUnhurried);
     }
 
-    /** This loop asks the peer something, or the peer asks this loop. So its silence has to be noticed soon. */
-    void noteUse() {
-        usedMillis = links.pulseMillis();
-        rest.end();
+    /** The peer has sent this loop a request. */
+    void wasAsked() {
+        pings.wasAsked(links.pulseMillis());
     }
 
-    void echo(long incomingName) {
-        tell(Frames.ECHO, incomingName);
-    }
-
-    private void tell(byte type, long aName) {
-        if (socket != null && aName != 0 && version >= ProtocolVersion.PAIRED_LINKS && !links.isControl()) {
-            socket.queue(links.linkMessage(type, aName), 0, Frames.PING_SIZE);
+    /** Pairs with the connection that the loop at the other end has made to this loop, if there is one. */
+    void maybePair() {
+        if (serving != null && links.incoming(memberId, serving) instanceof IncomingLink incoming) {
+            partner = incoming;
+            incoming.pairWith(this);
         }
     }
 
-    /** Returns whether the name that an incoming connection has echoed is that of this link's connection. */
-    boolean pairWith(IncomingLink incoming, long echoed) {
-        if (socket == null || echoed != name) {
-            return false;
-        }
-        if (partner != null && partner != incoming) {
-            // The peer has made a new connection, so it has given up the old one.
-            partner.partnerClosed();
-        }
-        partner = incoming;
-        return true;
+    /** Whether this link ends at another process of the peer than that loop's. */
+    boolean endsAtOtherProcess(LoopName loop) {
+        return serving != null && serving.process() != loop.process();
     }
 
     /** Sends an answer of the paired connection, unless that would have to wait behind much, or make others wait. */
     boolean carry(byte[] answer, int offset, int size) {
-        return socket != null && socket.queuedBytes() + size <= CARRIED_BYTES_MAX && socket.queue(answer, offset, size);
+        return socket != null
+                && socket.queuedBytes() + size <= Pairing.CARRIED_BYTES_MAX
+                && socket.queue(answer, offset, size);
     }
 
     boolean isResponsive() {
         PeerSocket connected = socket;
         return connected != null
                 && connected.isOpen()
-                && !isOverdue(connected.silentMillis())
+                && !isOverdue(silentMillis(connected))
                 && (connected.queuedBytes() < links.network().options().queueBytes() || connected.isProgressing());
     }
 
@@ -309,10 +309,6 @@ final class OutgoingLink implements PeerSocket.User {
             links.listener().reply(memberId, bytes, offset, size);
         } else if (size == Frames.PING_SIZE) {
             counts.roundTripNanos = Math.max(1, System.nanoTime() - Frames.longAt(bytes, offset + 1));
-            if (lasting && version >= ProtocolVersion.RESTING_LINKS) {
-                int restMillis = Rest.millis(links.watches(), links.peerCount(), PING_MILLIS);
-                rest.maybeBegin(links.pulseMillis(), usedMillis, restMillis);
-            }
         } else {
             throw new FrameException("a pong of " + size + " bytes");
         }
@@ -321,7 +317,7 @@ final class OutgoingLink implements PeerSocket.User {
     void tick() {
         PeerSocket connected = socket;
         if (connected == null) {
-            counts.doubts.incrementAndGet();
+            counts.doubts.raise();
             retry();
             return;
         }
@@ -329,12 +325,14 @@ final class OutgoingLink implements PeerSocket.User {
             connected.fail("the cluster has gone beyond version " + version + " of the protocol, which it speaks");
             return;
         }
-        restOrWake(connected);
-        long silentMillis = connected.silentMillis();
+        boolean mayRest = lasting && version >= ProtocolVersion.RESTING_LINKS;
+        int intervalMillis = mayRest ? links.pingIntervalMillis() : Pings.INTERVAL_MILLIS_MIN;
+        boolean isPingDue = pings.pulse(links.pulseMillis(), connected.heardMillis(), intervalMillis);
+        long silentMillis = silentMillis(connected);
         if (links.isControl()) {
             links.network().noteRunning(memberId, !isOverdue(silentMillis));
         }
-        if (connected.unexplainedSilenceMillis() > links.network().options().closeAfterMillis()) {
+        if (unexplainedSilenceMillis(connected) > links.network().options().closeAfterMillis()) {
             connected.fail("nothing was heard of it for " + silentMillis + " ms");
             return;
         }
@@ -345,31 +343,16 @@ final class OutgoingLink implements PeerSocket.User {
             connected.fail("nothing was heard on it for " + silentMillis + " ms, though the node is alive");
             return;
         }
-        if (!lasting && links.pulseMillis() - usedMillis > links.network().options().contactIdleMillis()) {
+        if (!lasting && pings.unusedMillis(links.pulseMillis()) > links.network().options().contactIdleMillis()) {
             log("link to {} is not used", connected);
             connected.close();
             return;
         }
-        if (silentMillis >= PING_MILLIS && links.pulseMillis() - pingMillis >= PING_MILLIS) {
-            pingMillis = links.pulseMillis();
+        if (isPingDue) {
             counts.pings.increment();
             connected.queue(links.linkMessage(Frames.PING, System.nanoTime()), 0, Frames.PING_SIZE);
         }
         connected.tick();
-    }
-
-    /** A link that wakes takes a part of the other link's silence for its own, so that it misses a dead peer sooner. */
-    private void restOrWake(PeerSocket connected) {
-        long doubts = counts.doubts.get();
-        if (!isResting()) {
-            doubts = connected.silentMillis() >= Rest.DOUBT_MILLIS ? counts.doubts.incrementAndGet() : doubts;
-        } else if (doubts == doubtsSeen) {
-            connected.excuseSilence(0);
-        } else {
-            rest.end();
-            connected.excuseSilence(Math.min(Rest.DOUBT_MILLIS - PING_MILLIS, links.network().options().timeoutMillis() / 2));
-        }
-        doubtsSeen = doubts;
     }
 
     // ---- the end
@@ -378,11 +361,13 @@ final class OutgoingLink implements PeerSocket.User {
     public void closed() {
         PeerSocket was = socket;
         socket = null;
+        serving = null;
         if (was == null) {
             return;
         }
         if (partner != null) {
-            partner.partnerClosed();
+            // Answers may be lost with this link, and the peer has to learn that from its own connection.
+            partner.close();
             partner = null;
         }
         if (links.isControl()) {

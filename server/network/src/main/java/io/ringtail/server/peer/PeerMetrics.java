@@ -1,9 +1,9 @@
 package io.ringtail.server.peer;
 
+import io.ringtail.cluster.transport.Pings;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -44,8 +44,7 @@ public final class PeerMetrics {
         /** How far its clock was ahead of ours at the last handshake. */
         public volatile long clockAheadMillis;
 
-        /** How often a loop has found its link to the peer silent or broken: see {@link Rest}. */
-        final AtomicLong doubts = new AtomicLong();
+        final Pings.Doubts doubts = new Pings.Doubts();
     }
 
     /** Why nodes cannot be reached. */

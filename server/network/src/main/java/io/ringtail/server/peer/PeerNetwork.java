@@ -44,6 +44,7 @@ public final class PeerNetwork implements Links {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    private final long process = RANDOM.nextLong();
     private final PeerOptions options;
     private final PeerFaults faults;
     private final PeerMetrics metrics;
@@ -86,7 +87,7 @@ public final class PeerNetwork implements Links {
         // A peer that leaves a quarter of what may wait unread is not read itself until it has halved that.
         int high = (int) Math.min(options.queueBytes() / 4, 16 << 20);
         this.waterMark = new WriteBufferWaterMark(high / 2, high);
-        this.control = new LoopLinks(this, control, true);
+        this.control = new LoopLinks(this, control, null);
         this.acceptor = new Acceptor(this, this.control, data);
         for (Refusal refusal : Refusal.values()) {
             refusals.put(refusal, new TroubleLog(LOG));
@@ -95,7 +96,7 @@ public final class PeerNetwork implements Links {
 
     /** The links of one more event loop. To be called before {@link #open}. */
     public LoopLinks addLoop(EventLoop eventLoop) {
-        LoopLinks links = new LoopLinks(this, new EventLoopLoop(eventLoop, pool), false);
+        LoopLinks links = new LoopLinks(this, new EventLoopLoop(eventLoop, pool), new LoopName(process, data.size()));
         data.add(links);
         return links;
     }
@@ -255,8 +256,8 @@ public final class PeerNetwork implements Links {
         }
     }
 
-    boolean isFirst(LoopLinks ofLoop) {
-        return data.getFirst().equals(ofLoop);
+    int loopCount() {
+        return data.size();
     }
 
     boolean isRunning(long memberId) {

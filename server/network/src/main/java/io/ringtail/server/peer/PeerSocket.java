@@ -183,9 +183,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         return links.pulseMillis() - heardMillis;
     }
 
-    /** Nothing was asked, so only so much of the silence until now counts. */
-    void excuseSilence(long countedMillis) {
-        heardMillis = links.pulseMillis() - countedMillis;
+    long heardMillis() {
+        return heardMillis;
     }
 
     /** Whether nothing has come that is not dealt with, and nothing waits for the end of the turn. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.transport.Pings;
 import io.ringtail.server.loop.Sockets;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -439,7 +440,8 @@ class PeerNetworkTest {
         assertThat(a.data).allMatch(desk -> desk.isResponsive(2));
 
         b.network.faults().cut(1);
-        await().atMost(Duration.ofMillis(Rest.MILLIS_MAX / 2)).until(() -> a.data.stream().noneMatch(desk -> desk.isResponsive(2)));
+        await().atMost(Duration.ofMillis(Pings.WATCHING_MILLIS_MAX / 2))
+                .until(() -> a.data.stream().noneMatch(desk -> desk.isResponsive(2)));
     }
 
     @Test

@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +37,7 @@ final class PeerNode implements AutoCloseable {
         final LoopLinks links;
         final ConcurrentLinkedQueue<String> events = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<String> requests = new ConcurrentLinkedQueue<>();
+        final Map<String, ReplyPath> paths = new ConcurrentHashMap<>();
         final AtomicInteger answers = new AtomicInteger();
         volatile boolean answering = true;
         volatile UnaryOperator<String> answer = text -> text;
@@ -53,6 +56,7 @@ final class PeerNode implements AutoCloseable {
             }
             String text = new String(message, offset + 1, size - 1, StandardCharsets.UTF_8);
             if (text.length() < 100) {
+                paths.put(text, from);
                 requests.add(from.memberId() + ": " + text);
             }
             byte[] reply = message(3, answer.apply(text));

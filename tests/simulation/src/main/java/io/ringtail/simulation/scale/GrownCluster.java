@@ -31,7 +31,7 @@ import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 
 /**
- * A cluster with data whose nodes have joined one by one, and the clients that keep it busy. Each node has one loop.
+ * A cluster with data whose nodes have joined one by one, and the clients that keep it busy.
  * Confined to one thread.
  */
 public final class GrownCluster implements AutoCloseable {
@@ -47,16 +47,27 @@ public final class GrownCluster implements AutoCloseable {
     private final NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD, NodeSizes.OF_SERVER);
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final long[] requests = new long[1 << Byte.SIZE];
+    private final int loops;
     private long unsentBatches;
     private long awaitedBatches;
 
     public GrownCluster() {
+        this(1);
+    }
+
+    /** @param loops of each node */
+    public GrownCluster(int loops) {
+        this.loops = loops;
         world.network().lose((_, _, type) -> {
             requests[type]++;
             return false;
         });
         join();
         clear();
+    }
+
+    SimulatedWorld world() {
+        return world;
     }
 
     public int size() {
@@ -104,7 +115,7 @@ public final class GrownCluster implements AutoCloseable {
         SimulatedNode joining = factory.create(new NodeFactory.Setup(
                 world.addMachine(0, 0),
                 contacts,
-                1,
+                loops,
                 List.of(Keyspace.DEFAULT),
                 _ -> {},
                 Mending.HINTS_AND_REPAIR,

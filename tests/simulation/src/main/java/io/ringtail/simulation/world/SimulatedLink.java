@@ -1,6 +1,7 @@
 package io.ringtail.simulation.world;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
@@ -8,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection from one loop to another: requests one way, their answers the other. Lasts until it breaks, which its
@@ -37,12 +40,16 @@ final class SimulatedLink {
     private final Channel requests;
     private final Channel replies;
     private final ReplyPath replyPath = new LinkReplyPath();
+    private final Pings pings;
+    private long heardMillis;
     private boolean broken;
     private boolean upAtInitiator = true;
     private boolean upAtAcceptor = true;
     private long silentSinceNanos = -1;
 
-    SimulatedLink(SimulatedNetwork network, SimulatedTransport initiator, SimulatedTransport acceptor) {
+    SimulatedLink(SimulatedNetwork network, SimulatedTransport initiator, SimulatedTransport acceptor, Pings pings) {
+        this.pings = pings;
+        this.heardMillis = network.pulseMillis();
         this.network = network;
         this.world = network.world();
         this.initiator = initiator;
@@ -75,13 +82,36 @@ final class SimulatedLink {
         return upAtInitiator;
     }
 
-    /** For how long the initiator has heard nothing. */
+    /** For how long the initiator has heard nothing. The time of a rest does not count. */
     long silentNanos() {
-        return silentSinceNanos < 0 ? 0 : world.nowNanos() - silentSinceNanos;
+        if (silentSinceNanos < 0) {
+            return 0;
+        }
+        long countedMillis = pings.silentMillis(network.pulseMillis(), heardMillis);
+        return Math.min(world.nowNanos() - silentSinceNanos, TimeUnit.MILLISECONDS.toNanos(countedMillis));
+    }
+
+    void pulse(int intervalMillis) {
+        if (pings.pulse(network.pulseMillis(), heardMillis, intervalMillis)) {
+            network.sentPingOrPong(initiator.loop().machine());
+            if (!broken && silentSinceNanos < 0) {
+                network.sentPingOrPong(acceptor.loop().machine());
+                heardMillis = network.pulseMillis();
+            }
+        }
+    }
+
+    /** The link that this one is paired with, as far as the acceptor knows. */
+    private @Nullable SimulatedLink partner() {
+        SimulatedLink back = acceptor.linkTo(initiator.memberId());
+        boolean areNamed = initiator.role() != Pings.Role.CONTROL
+                && initiator.versionWith(acceptor) >= ProtocolVersion.PAIRED_LINKS;
+        return upAtAcceptor && areNamed && back != null && back.acceptor == initiator ? back : null;
     }
 
     /** Queues a request; false when too much is queued. */
     boolean request(byte[] message, int offset, int size) {
+        pings.asks(network.pulseMillis());
         return requests.add(message, offset, size);
     }
 
@@ -96,13 +126,22 @@ final class SimulatedLink {
             replies.release();
         } else if (silentSinceNanos < 0) {
             silentSinceNanos = world.nowNanos();
-            long since = silentSinceNanos;
-            world.after(network.patienceNanos(), () -> {
-                if (silentSinceNanos == since) {
-                    breakNow();
-                }
-            });
+            long patienceNanos = network.patienceNanos();
+            maybeGiveUpIn(patienceNanos, silentSinceNanos, patienceNanos);
         }
+    }
+
+    private void maybeGiveUpIn(long delayNanos, long sinceNanos, long patienceNanos) {
+        world.after(delayNanos, () -> {
+            if (broken || silentSinceNanos != sinceNanos) {
+                return;
+            }
+            if (silentNanos() >= patienceNanos || !initiator.loop().isAlive()) {
+                breakNow();
+            } else {
+                maybeGiveUpIn(TimeUnit.MILLISECONDS.toNanos(Pings.PULSE_MILLIS), sinceNanos, patienceNanos);
+            }
+        });
     }
 
     /** Loses what is on its way; each end learns of it a little later. */
@@ -203,6 +242,11 @@ final class SimulatedLink {
             if (world.costs() instanceof TurnCosts costs) {
                 to.loop().work(costs.socketNanos() + batch.ends.size() * costs.messageNanos());
             }
+            if (this == replies) {
+                heardMillis = network.pulseMillis();
+            } else if (acceptor.linkTo(initiator.memberId()) instanceof SimulatedLink back) {
+                back.pings.wasAsked(network.pulseMillis());
+            }
             int start = 0;
             for (int end : batch.ends) {
                 if (this == requests) {
@@ -247,7 +291,7 @@ final class SimulatedLink {
 
         @Override
         public boolean isPaired() {
-            return upAtAcceptor && version() >= ProtocolVersion.PAIRED_LINKS && acceptor.isLinkedTo(initiator);
+            return partner() != null;
         }
 
         @Override

@@ -1,8 +1,11 @@
 package io.ringtail.simulation.world;
 
+import io.ringtail.cluster.transport.Pairing;
+import io.ringtail.cluster.transport.Pings;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cut loses nothing by itself: as with TCP, what was sent waits, and arrives late when the cut ends before the
  * link has been given up.
+ *
+ * <p>{@link Pings} decides when links rest, as in a server. Pings are counted, but to save time they are no events: one
+ * pulse serves all links, and a peer that can be heard answers at once.
  *
  * <p>Made by the {@link SimulatedWorld}. Confined to its thread.
  */
@@ -37,7 +43,7 @@ public final class SimulatedNetwork {
 
     private final SimulatedWorld world;
     private final RandomGenerator random;
-    private final Map<String, TreeMap<Integer, SimulatedTransport>> listening = new HashMap<>();
+    private final Map<String, TreeMap<Integer, SimulatedTransport>> listening = new LinkedHashMap<>();
     private final Set<SimulatedLink> links = new LinkedHashSet<>();
     /** Pairs (from, to) that cannot be heard. */
     private final BitSet cuts = new BitSet();
@@ -45,6 +51,10 @@ public final class SimulatedNetwork {
     private final Map<Integer, Long> slowness = new HashMap<>();
 
     private final long[] handledMessages = new long[(int) MEMBERS_MAX];
+    private final long[] sentMessages = new long[(int) MEMBERS_MAX];
+    private long pings;
+    private long pulseMillis;
+    private boolean pulses;
 
     private double duplicateProbability;
     private IntPredicate mayBeDuplicated = type -> false;
@@ -69,10 +79,30 @@ public final class SimulatedNetwork {
      * has fewer of these they are shared
      */
     public SimulatedTransport open(SimulatedLoop loop, int kind, long memberId, Dialect dialect) {
-        SimulatedTransport transport = new SimulatedTransport(this, loop, kind, memberId, dialect);
         String address = address(loop.machine().host(), SimulatedMachine.NODE_PORT);
-        listening.computeIfAbsent(address, unused -> new TreeMap<>()).put(kind, transport);
+        TreeMap<Integer, SimulatedTransport> ofNode = listening.computeIfAbsent(address, unused -> new TreeMap<>());
+        Map<Long, Pings.Doubts> doubts = ofNode.isEmpty() ? new HashMap<>() : ofNode.firstEntry().getValue().doubts();
+        SimulatedTransport transport = new SimulatedTransport(this, loop, kind, memberId, dialect, doubts);
+        ofNode.put(kind, transport);
+        if (!pulses) {
+            pulses = true;
+            world.afterMillis(Pings.PULSE_MILLIS, this::pulse);
+        }
         return transport;
+    }
+
+    private void pulse() {
+        world.afterMillis(Pings.PULSE_MILLIS, this::pulse);
+        pulseMillis += Pings.PULSE_MILLIS;
+        for (TreeMap<Integer, SimulatedTransport> ofNode : listening.values()) {
+            for (SimulatedTransport transport : ofNode.values()) {
+                transport.pulse(ofNode.lastKey());
+            }
+        }
+    }
+
+    long pulseMillis() {
+        return pulseMillis;
     }
 
     static String address(String host, int port) {
@@ -87,7 +117,7 @@ public final class SimulatedNetwork {
         }
         SimulatedTransport found = transports.get(kind);
         if (found == null && kind > 0 && transports.lastKey() > 0) {
-            found = transports.get(1 + (kind - 1) % transports.lastKey());
+            found = transports.get(1 + Pairing.servingLoop(kind - 1, transports.lastKey()));
         }
         if (found == null || !found.isStarted() || !canTalk(from, found.loop().machine())) {
             return null;
@@ -123,9 +153,25 @@ public final class SimulatedNetwork {
     }
 
     void sent(SimulatedMachine from, SimulatedMachine to, int messageCount, int byteCount) {
+        sentMessages[from.index()] += messageCount;
         handledMessages[from.index()] += messageCount;
         handledMessages[to.index()] += messageCount;
         traffic = new Traffic(traffic.messages + messageCount, traffic.batches + 1, traffic.bytes + byteCount);
+    }
+
+    void sentPingOrPong(SimulatedMachine from) {
+        sentMessages[from.index()]++;
+        pings++;
+    }
+
+    /** Of all machines. {@link #traffic} and {@link #messagesHandledBy} leave them out. */
+    public long pingsAndPongs() {
+        return pings;
+    }
+
+    /** Pings and pongs included. */
+    public long messagesSentBy(SimulatedMachine machine) {
+        return sentMessages[machine.index()];
     }
 
     /** Whether a request of that type is to arrive once more. */

@@ -1,7 +1,9 @@
 package io.ringtail.simulation.world;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Links;
+import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
 import java.util.ArrayList;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Made by {@link SimulatedNetwork#open}, dies with its loop. Confined to the world's thread.
  */
 public final class SimulatedTransport implements Transport, Links {
-    private static final long RESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int RESPONSIVE_MILLIS = 500;
+    private static final long RESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(RESPONSIVE_MILLIS);
     private static final long RETRY_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -54,11 +57,14 @@ public final class SimulatedTransport implements Transport, Links {
     private final int kind;
     private final long memberId;
     private final Dialect dialect;
+    private final Map<Long, Pings.Doubts> doubts;
     private final Map<Long, Peer> peers = new LinkedHashMap<>();
     private final List<SimulatedLink.Channel> toFlush = new ArrayList<>();
     private @Nullable TransportListener listener;
 
-    SimulatedTransport(SimulatedNetwork network, SimulatedLoop loop, int kind, long memberId, Dialect dialect) {
+    SimulatedTransport(SimulatedNetwork network, SimulatedLoop loop, int kind, long memberId, Dialect dialect,
+            Map<Long, Pings.Doubts> doubts) {
+        this.doubts = doubts;
         this.dialect = dialect;
         this.network = network;
         this.loop = loop;
@@ -110,9 +116,10 @@ public final class SimulatedTransport implements Transport, Links {
         return peer == null ? 0 : peer.version;
     }
 
-    boolean isLinkedTo(SimulatedTransport other) {
-        Peer peer = peers.get(other.memberId);
-        return peer != null && peer.link != null && peer.link.isUp() && peer.link.acceptor() == other;
+    /** The link that this loop takes for up. */
+    @Nullable SimulatedLink linkTo(long peerId) {
+        Peer peer = peers.get(peerId);
+        return peer != null && peer.link != null && peer.link.isUp() ? peer.link : null;
     }
 
     /** The newest version that both speak. */
@@ -143,6 +150,40 @@ public final class SimulatedTransport implements Transport, Links {
             toFlush.get(i).flush();
         }
         toFlush.clear();
+    }
+
+    // ---- pings
+
+    /** By peer. All loops of the node share them. */
+    Map<Long, Pings.Doubts> doubts() {
+        return doubts;
+    }
+
+    private Pings.Doubts doubtsAbout(Peer peer) {
+        return doubts.computeIfAbsent(peer.memberId, _ -> new Pings.Doubts());
+    }
+
+    Pings.Role role() {
+        return switch (kind) {
+            case 0 -> Pings.Role.CONTROL;
+            case 1 -> Pings.Role.FIRST_LOOP;
+            default -> Pings.Role.OTHER_LOOP;
+        };
+    }
+
+    void pulse(int dataLoops) {
+        if (!loop.machine().isRunning()) {
+            return;
+        }
+        int intervalMillis = role().intervalMillis(peers.size(), dataLoops);
+        for (Peer peer : peers.values()) {
+            if (peer.link == null) {
+                doubtsAbout(peer).raise();
+            } else {
+                boolean mayRest = peer.wanted && peer.version >= ProtocolVersion.RESTING_LINKS;
+                peer.link.pulse(mayRest ? intervalMillis : Pings.INTERVAL_MILLIS_MIN);
+            }
+        }
     }
 
     // ---- links
@@ -242,7 +283,9 @@ public final class SimulatedTransport implements Transport, Links {
     }
 
     private void establish(Peer peer, SimulatedTransport other) {
-        SimulatedLink link = new SimulatedLink(network, this, other);
+        long seed = Objects.hash(memberId, peer.memberId, kind);
+        Pings pings = new Pings(role(), doubtsAbout(peer), seed, RESPONSIVE_MILLIS, network.pulseMillis());
+        SimulatedLink link = new SimulatedLink(network, this, other, pings);
         peer.link = link;
         peer.version = versionWith(other);
         network.established(link);
