@@ -61,10 +61,7 @@ public final class LatencyCommand extends Subcommand {
     @Override
     protected int run() throws IOException {
         requireWithin("--seconds", seconds, 0.01, 86_400);
-        Path directory = plot.toAbsolutePath().getParent();
-        if (directory == null || !Files.isWritable(directory) || Files.isDirectory(plot)) {
-            throw new IllegalArgumentException("--plot " + plot + ": it cannot be written");
-        }
+        Svg.requireWritable(plot);
         Trial.Plan plan = options.plan(List.of(pipeline), Math.min(RATE_SECONDS, seconds), Long.MAX_VALUE);
         List<Mix> builtIn = Stream.concat(Mix.builtIn().stream(), Mix.read("beyond-memory.txt").stream())
                 .toList();

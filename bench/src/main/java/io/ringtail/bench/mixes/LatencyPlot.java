@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws p99.9 over time as SVG: a panel for each mix, a line for each system, and one logarithmic scale for all. There
- * is no background, and the colors can be read on white and on black. Confined to one thread.
+ * Draws p99.9 over time as SVG: a panel for each mix, a line for each system, and one logarithmic scale for all.
+ * Confined to one thread.
  */
 final class LatencyPlot {
     private static final double PERCENTILE = 99.9;
-    private static final List<String> COLORS = List.of("#2f81f7", "#d9730d", "#2da44e", "#bf5af2", "#e5484d", "#888");
+
     private static final int COLUMNS = 3;
     private static final int STEP = 4;
     private static final int WIDTH = STEP * (Waits.INTERVALS - 1);
@@ -26,83 +26,59 @@ final class LatencyPlot {
 
     private final List<LatencyRow> rows;
     private final double seconds;
-    private final List<String> systems;
-    private final StringBuilder svg = new StringBuilder();
+    private final Svg svg;
 
     LatencyPlot(List<LatencyRow> rows, double seconds) {
         this.rows = rows;
         this.seconds = seconds;
-        systems = rows.stream().map(LatencyRow::system).distinct().toList();
+        svg = new Svg(rows.stream().map(LatencyRow::system).distinct().toList());
     }
 
     String svg() {
         List<String> mixes = rows.stream().map(LatencyRow::mix).distinct().toList();
         int width = COLUMNS * CELL_WIDTH;
         int height = TOP + Math.ceilDiv(mixes.size(), COLUMNS) * CELL_HEIGHT - 25;
-        add("<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d'", width, height);
-        add(" font-family='sans-serif' font-size='12' fill='#808890'>\n");
-        drawLegend();
+        String title = "Milliseconds that 99.9 %% of requests wait at most, in intervals of %.1f s";
+        svg.begin(width, height, LEFT, String.format(Locale.ROOT, title, seconds / Waits.INTERVALS));
         drawAxes();
         for (int i = 0; i < mixes.size(); i++) {
             drawPanel(mixes.get(i), LEFT + i % COLUMNS * CELL_WIDTH, TOP + i / COLUMNS * CELL_HEIGHT);
         }
-        return svg.append("</svg>\n").toString();
-    }
-
-    private void drawLegend() {
-        add("<text x='%d' y='16'>Milliseconds that 99.9 %% of requests wait at most,", LEFT);
-        add(" in intervals of %.1f s</text>\n<text x='%d' y='36'>", seconds / Waits.INTERVALS, LEFT);
-        for (String system : systems) {
-            add("<tspan fill='%s' font-weight='bold'>&#9473; %s&#8195;</tspan>", color(system), escaped(system));
-        }
-        add("</text>\n");
+        return svg.end();
     }
 
     /** All panels use these axes. */
     private void drawAxes() {
-        add("<defs><g id='axes' font-size='10' text-anchor='end'>");
+        svg.add("<defs><g id='axes' font-size='10' text-anchor='end'>");
         for (int i = 0; i < MARKS.size(); i++) {
             int y = HEIGHT - i * DECADE;
-            add("<path d='M0 %dh%d' stroke='#808890' opacity='.3'/>", y, WIDTH);
-            add("<text x='-4' y='%d'>%s</text>", y + 3, MARKS.get(i));
+            svg.add("<path d='M0 %dh%d' stroke='#808890' opacity='.3'/>", y, WIDTH);
+            svg.add("<text x='-4' y='%d'>%s</text>", y + 3, MARKS.get(i));
         }
-        add("<text x='5' y='%d'>0</text>", HEIGHT + 13);
-        add("<text x='%d' y='%d'>%.0f s</text></g></defs>\n", WIDTH, HEIGHT + 13, seconds);
+        svg.add("<text x='5' y='%d'>0</text>", HEIGHT + 13);
+        svg.add("<text x='%d' y='%d'>%.0f s</text></g></defs>\n", WIDTH, HEIGHT + 13, seconds);
     }
 
     private void drawPanel(String mix, int x, int y) {
         List<LatencyRow> lines =
                 rows.stream().filter(row -> row.mix().equals(mix)).toList();
-        add("<g transform='translate(%d %d)'><use href='#axes'/>", x, y);
-        add(
+        svg.add("<g transform='translate(%d %d)'><use href='#axes'/>", x, y);
+        svg.add(
                 "<text y='-7'>%s, %,.0f ops/s</text>",
-                escaped(mix), lines.getFirst().rate());
+                Svg.escaped(mix), lines.getFirst().rate());
         for (LatencyRow line : lines.reversed()) {
             double[] millis = line.run().waits().millisOverTime(PERCENTILE);
-            add("<path fill='none' stroke='%s' d='M0 %dl", color(line.system()), yOf(millis[0]));
+            svg.add("<path fill='none' stroke='%s' d='M0 %dl", svg.color(line.system()), yOf(millis[0]));
             for (int i = 1; i < millis.length; i++) {
-                add(i == 1 ? "%d%+d" : " %d%+d", STEP, yOf(millis[i]) - yOf(millis[i - 1]));
+                svg.add(i == 1 ? "%d%+d" : " %d%+d", STEP, yOf(millis[i]) - yOf(millis[i - 1]));
             }
-            add("'/>");
+            svg.add("'/>");
         }
-        add("</g>\n");
+        svg.add("</g>\n");
     }
 
     /** A value beyond the scale is drawn at its edge. */
     private static int yOf(double millis) {
         return Math.clamp(Math.round(HEIGHT - DECADE * (Math.log10(millis) + 1)), 0, HEIGHT);
-    }
-
-    private String color(String system) {
-        return COLORS.get(systems.indexOf(system) % COLORS.size());
-    }
-
-    private static String escaped(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation's library is not on the class path
-    private void add(String format, Object... values) {
-        svg.append(String.format(Locale.ROOT, format, values));
     }
 }

@@ -8,12 +8,16 @@ import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
 import io.ringtail.simulation.scale.Counts;
 import io.ringtail.simulation.scale.GrownCluster;
+import io.ringtail.simulation.scale.IdleCounts;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,6 +29,8 @@ import picocli.CommandLine.Option;
 public final class ScaleCommand extends Subcommand {
     private static final int MEMORY_LIMIT_MEGABYTES = 512;
     private static final int ANY_CORE = -1;
+    /** Every link is pinged in that time. */
+    private static final int IDLE_SECONDS = 30;
 
     @Option(names = "--nodes", paramLabel = "COUNT", split = ",", description = "the sizes; a list")
     private List<Integer> sizes = List.of(3, 6, 9);
@@ -58,20 +64,42 @@ public final class ScaleCommand extends Subcommand {
             description = "count messages in the simulation, on nodes that have joined one by one")
     private boolean isSimulated;
 
-    /** By the other columns of a row, its CPU time in the smallest cluster. */
-    private final Map<List<Object>, Double> smallest = new HashMap<>();
+    @Option(
+            names = "--modes",
+            paramLabel = "MODE",
+            split = ",",
+            description = "of clients: ${COMPLETION-CANDIDATES}; a list")
+    private List<ClientMode> clientModes = List.of(ClientMode.values());
+
+    @Option(names = "--loops", paramLabel = "COUNT", description = "event loops of each node")
+    private int loops = 1;
+
+    @Option(names = "--plot", paramLabel = "FILE", description = "an SVG file for the estimated rates")
+    private @Nullable Path plot;
+
+    private final List<ScaleRow> rows = new ArrayList<>();
 
     @Override
     protected int run() throws IOException {
         sizes.forEach(size -> requireWithin("--nodes", size, 3, isSimulated ? 200 : 30));
         pipelines.forEach(pipeline -> requireWithin("--pipeline", pipeline, 1, 1024));
+        requireWithin("--loops", loops, 1, 64);
         requireWithin("--clients", clientsEach, 1, 1000);
         requireWithin("--seconds", seconds, 0.01, 3600);
         requireWithin("--warmup-seconds", warmupSeconds, 0, 3600);
         requireWithin("--keys", keysEach, 1, Integer.MAX_VALUE / 200);
         List<Mix> ignored = Mix.named(mixes, Mix.known());
         List<Integer> ascending = sizes.stream().distinct().sorted().toList();
+        if (isSimulated && plot != null) {
+            throw new IllegalArgumentException("--plot needs the CPU times of real nodes, and not --simulated");
+        }
+        if (plot != null) {
+            Svg.requireWritable(plot);
+        }
         say(isSimulated ? count(ascending) : measure(ascending));
+        if (plot != null) {
+            Files.writeString(plot, new ScalePlot(rows).svg());
+        }
         return 0;
     }
 
@@ -84,27 +112,30 @@ public final class ScaleCommand extends Subcommand {
                         "nodes",
                         "socket writes/op",
                         "messages/op",
-                        "of them fetches",
+                        "fetches/1000 op",
                         "B/op",
                         "logged B/op",
                         "busiest node");
-        try (GrownCluster cluster = new GrownCluster()) {
+        try (GrownCluster cluster = new GrownCluster(loops)) {
             for (int size : ascending) {
                 cluster.growTo(size);
-                progress(size + " nodes have joined");
+                IdleCounts idle = IdleCounts.of(cluster, IDLE_SECONDS);
+                say(
+                        "Of %d idle nodes, each sends %.0f messages a second, and none over %d in any second.",
+                        size, idle.mean(), idle.busiestSecond());
                 for (String mix : mixes) {
                     SimulatedScale filled = new SimulatedScale(cluster, mix);
-                    for (ClientMode mode : ClientMode.values()) {
+                    for (ClientMode mode : clientModes) {
                         for (int pipeline : pipelines) {
                             Counts each = filled.count(mode, clientsEach, pipeline);
                             table.row(
                                     mix,
-                                    name(mode),
+                                    mode.title(),
                                     pipeline,
                                     size,
                                     each.socketWrites(),
                                     each.messages(),
-                                    each.fetches(),
+                                    1000 * each.fetches(),
                                     each.bytes(),
                                     each.loggedBytes(),
                                     each.busiestNode());
@@ -116,42 +147,40 @@ public final class ScaleCommand extends Subcommand {
         return table;
     }
 
-    private static String name(ClientMode mode) {
-        return mode.name().toLowerCase(Locale.ROOT);
-    }
-
     private TextTable measure(List<Integer> ascending) throws IOException {
-        TextTable table = new TextTable()
-                .row(
-                        "system",
-                        "mix",
-                        "clients",
-                        "pipeline",
-                        "nodes",
-                        "CPU µs/op",
-                        "to the smallest",
-                        "compiling",
-                        "estimate with a core each, ops/s");
         String peer = redis == null && Programs.isOnPath("redis-server") ? "redis-server" : redis;
         for (int size : ascending) {
             try (SystemUnderTest system = SystemUnderTest.ringtailCluster(
                     "Ringtail",
                     size,
                     true,
-                    options -> ServerUnderTest.ringtail(ANY_CORE, MEMORY_LIMIT_MEGABYTES, options))) {
-                measure(table, "Ringtail", system, List.of(ClientMode.values()), warmupSeconds * size);
+                    options -> ServerUnderTest.ringtail(
+                            ANY_CORE,
+                            MEMORY_LIMIT_MEGABYTES,
+                            Stream.concat(options.stream(), Stream.of("--io-threads", "" + loops))
+                                    .toList()))) {
+                ScaleTrial first = measure("Ringtail", system, clientModes, warmupSeconds * size);
+                if (size > RedisCluster.COPIES) {
+                    say(
+                            "When one of %d nodes is killed under %s, another needs at most %.2f times its former CPU"
+                                    + " time.",
+                            size, mixes.getFirst(), first.growthOfLoadByDeath(seconds));
+                }
             }
             if (peer != null && !peer.equals("none") && size % RedisCluster.COPIES == 0) {
                 try (SystemUnderTest system = RedisCluster.start(peer, size / RedisCluster.COPIES)) {
-                    measure(table, "Redis Cluster", system, List.of(ClientMode.CLUSTER), 0);
+                    ScaleTrial ignored = measure("Redis Cluster", system, List.of(ClientMode.CLUSTER), 0);
                 }
             }
         }
-        return table;
+        return ScaleRow.table(rows);
     }
 
-    /** All mixes warm the system up first, so that no row is measured on colder code than another. */
-    private void measure(TextTable table, String name, SystemUnderTest system, List<ClientMode> modes, double warmup)
+    /**
+     * All mixes warm the system up first, so that no row is measured on colder code than another.
+     * Returns the trial of the first mix.
+     */
+    private ScaleTrial measure(String name, SystemUnderTest system, List<ClientMode> modes, double warmup)
             throws IOException {
         Map<String, ScaleTrial> trials = new HashMap<>();
         for (String mix : mixes) {
@@ -178,19 +207,11 @@ public final class ScaleCommand extends Subcommand {
                 for (int pipeline : pipelines) {
                     ScaleTrial.Cost cost =
                             Objects.requireNonNull(trials.get(mix)).median(mode, pipeline, seconds);
-                    double first = smallest.computeIfAbsent(List.of(name, mix, mode, pipeline), _ -> cost.cpuMicros());
-                    table.row(
-                            name,
-                            mix,
-                            name(mode),
-                            pipeline,
-                            system.servers().size(),
-                            cost.cpuMicros(),
-                            cost.cpuMicros() / first,
-                            cost.compilingShare(),
-                            1e6 / cost.busiestCpuMicros());
+                    rows.add(new ScaleRow(
+                            name, mix, mode, pipeline, system.servers().size(), cost));
                 }
             }
         }
+        return Objects.requireNonNull(trials.get(mixes.getFirst()));
     }
 }

@@ -2,30 +2,36 @@ package io.ringtail.bench.mixes;
 
 import io.ringtail.bench.load.LoadGenerator;
 import io.ringtail.bench.load.LoadGenerator.Extent;
+import io.ringtail.bench.load.ScheduledLoad;
 import io.ringtail.bench.load.SystemUnderTest;
+import io.ringtail.bench.load.Waits;
 import io.ringtail.bench.mixes.Mix.Operation;
 import io.ringtail.bench.mixes.MixClient.Waiting;
 import io.ringtail.engine.record.HashSlot;
+import io.ringtail.server.local.Polling;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.DoubleStream;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** One mix on a cluster of processes, with clients that grow with its nodes. Confined to the driver's thread. */
 final class ScaleTrial {
     private static final int FILL_PIPELINE = 16;
     private static final int REPEATS = 3;
+    private static final long FAILOVER_MILLIS_MAX = 60_000;
 
     /**
      * For one operation, without the compilers of JVMs.
      *
      * @param cpuMicros of all processes
      * @param compilingShare of the processes' time
+     * @param rate operations a second on this machine
      */
-    record Cost(double cpuMicros, double busiestCpuMicros, double compilingShare) {}
+    record Cost(double cpuMicros, double busiestCpuMicros, double compilingShare, double rate) {}
 
     private final SystemUnderTest system;
     private final Mix mix;
@@ -40,7 +46,7 @@ final class ScaleTrial {
         this.system = system;
         this.mix = mix;
         clients = clientsEach * system.servers().size();
-        SlotMap map = SlotMap.of(system.servers().getFirst().request("CLUSTER", "SLOTS"));
+        SlotMap map = map();
         masterPorts =
                 map.slots().keySet().stream().mapToInt(SlotMap.Address::port).toArray();
         slots = List.copyOf(map.slots().values());
@@ -81,16 +87,59 @@ final class ScaleTrial {
                                 .onlyIn(mode == ClientMode.CLUSTER ? slots.get(client % slots.size()) : null))
                 .requests();
         errors.requireNone(system.name());
-        List<Double> after = workSeconds();
-        double[] worked = IntStream.range(0, after.size())
-                .mapToDouble(i -> after.get(i) - before.get(i))
-                .toArray();
-        double sum = DoubleStream.of(worked).sum();
+        List<Double> worked = workSince(before);
+        double sum = worked.stream().mapToDouble(Double::doubleValue).sum();
         double compiled = system.compilerSeconds() - compilersBefore;
         return new Cost(
-                1e6 * sum / count,
-                1e6 * DoubleStream.of(worked).max().orElseThrow() / count,
-                compiled / (sum + compiled));
+                1e6 * sum / count, 1e6 * Collections.max(worked) / count, compiled / (sum + compiled), count / seconds);
+    }
+
+    /**
+     * Kills the last node. Returns the largest factor by which the CPU time of another has grown, while clients in cluster
+     * mode keep a third of their highest rate.
+     */
+    double growthOfLoadByDeath(double seconds) throws IOException {
+        double rate = run(ClientMode.CLUSTER, 1, seconds).rate() / 3;
+        List<Double> before = workAt(rate, REPEATS * seconds);
+        system.servers().getLast().kill();
+        if (!Polling.await(FAILOVER_MILLIS_MAX, () -> map().slots().size() < masterPorts.length)) {
+            throw new IOException("the slots of a killed node get no other master");
+        }
+        // The code that keeps hints has not run yet.
+        List<Double> ignored = workAt(rate, REPEATS * seconds);
+        List<Double> after = workAt(rate, REPEATS * seconds);
+        return IntStream.range(0, after.size() - 1)
+                .mapToDouble(node -> after.get(node) / before.get(node))
+                .max()
+                .orElseThrow();
+    }
+
+    /** The CPU seconds of each node. A master gets connections, and so operations, by its share of the slots. */
+    private List<Double> workAt(double rate, double seconds) throws IOException {
+        List<Map.Entry<SlotMap.Address, BitSet>> masters = map().slots().entrySet().stream()
+                .flatMap(master -> Collections.nCopies(
+                        Math.round((float) clients * master.getValue().cardinality() / HashSlot.COUNT), master)
+                        .stream())
+                .toList();
+        List<Double> before = workSeconds();
+        Waits ignored = ScheduledLoad.run(
+                masters.stream().mapToInt(master -> master.getKey().port()).toArray(),
+                new ScheduledLoad.Schedule(masters.size(), 1, rate, seconds, false),
+                client -> new MixClient(mix.operations(), 1, Waiting.NEVER, draws, errors)
+                        .onlyIn(masters.get(client).getValue()));
+        errors.requireNone(system.name());
+        return workSince(before);
+    }
+
+    private SlotMap map() throws IOException {
+        return SlotMap.of(system.servers().getFirst().request("CLUSTER", "SLOTS"));
+    }
+
+    private List<Double> workSince(List<Double> before) throws IOException {
+        List<Double> now = workSeconds();
+        return IntStream.range(0, now.size())
+                .mapToObj(node -> now.get(node) - before.get(node))
+                .toList();
     }
 
     private List<Double> workSeconds() throws IOException {

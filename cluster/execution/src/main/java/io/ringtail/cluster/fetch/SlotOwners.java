@@ -60,6 +60,10 @@ public final class SlotOwners {
                 : places.primary(key, client.findings().has(Finding.NEEDS_REPLICA));
     }
 
+    public boolean leads(Key key) {
+        return local.shards().of(key).term() != 0;
+    }
+
     public boolean isLed(Key key) {
         return peers.isLed(key, null);
     }

@@ -71,11 +71,10 @@ final class Neighbours {
         looks++;
     }
 
-    /** -1 where all members hold all keys: there two nodes that ask each other share their socket writes. */
+    /** -1 in a cluster without teams. */
     private int firstFollower(Ring of) {
         Keyspace keyspace = of.topology().keyspaces().getFirst();
-        boolean isLarge = of.topology().hasTeams() && of.topology().members().size() > keyspace.replicationFactor();
-        for (int partition = 0; isLarge && partition < of.topology().partitions(); partition++) {
+        for (int partition = 0; of.topology().hasTeams() && partition < of.topology().partitions(); partition++) {
             ReplicaSet replicas = of.replicasOf(keyspace, partition);
             if (replicas.countBefore() > 1 && replicas.preference()[0] == selfIndex) {
                 return replicas.preference()[1];

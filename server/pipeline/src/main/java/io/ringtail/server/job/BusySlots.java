@@ -4,16 +4,22 @@ import io.ringtail.engine.record.HashSlot;
 
 /**
  * The slots that one event loop keeps writing, for its own clients or those of other nodes. Other replicas would seldom
- * confirm a read of such a slot, so the read goes into the leader's group. Confined to the loop.
+ * confirm a read of such a slot, so the read goes into the leader's group. So do the plain reads and writes of a slot at
+ * which pipelines stall. Confined to the loop.
  */
 public final class BusySlots {
 
     private static final int RECENT_MILLIS = 5;
+    private static final int STALL_MILLIS = 500;
 
     // Both are empty on a node that has always been alone.
     private int[] openLanes = {};
     private int[] writtenMillis = {};
     private int allOpenLanes;
+
+    private int[] stalledMillis = {};
+    /** 0 if no slot has stalled lately. */
+    private long lastStallMillis;
 
     /** A pipeline or another node has jobs under way for a slot. */
     public void opened(int slot) {
@@ -33,6 +39,25 @@ public final class BusySlots {
     /** Such a job has been answered, and was no read. */
     public void written(int slot, long nowMillis) {
         writtenMillis[slot] = (int) nowMillis;
+    }
+
+    /** A pipeline has had to wait between a read and a plain write of a slot that this node leads. */
+    public void stalled(int slot, long nowMillis) {
+        if (stalledMillis.length == 0) {
+            stalledMillis = new int[HashSlot.COUNT];
+        }
+        stalledMillis[slot] = (int) nowMillis;
+        lastStallMillis = nowMillis;
+    }
+
+    public boolean hasStalls() {
+        return lastStallMillis != 0;
+    }
+
+    /** Only if there {@linkplain #hasStalls are stalls}. In a group, reads and writes follow each other without a wait. */
+    public boolean stalls(int slot, long nowMillis) {
+        lastStallMillis = nowMillis - lastStallMillis > STALL_MILLIS ? 0 : lastStallMillis;
+        return Integer.compareUnsigned((int) nowMillis - stalledMillis[slot], STALL_MILLIS) <= 0;
     }
 
     public boolean isEmpty() {

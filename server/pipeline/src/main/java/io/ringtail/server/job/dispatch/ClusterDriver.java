@@ -26,7 +26,7 @@ record ClusterDriver(
 
     @Override
     public JobState run(Job job, ReplyWriter reply) {
-        if (isOutrun(job) && placement.queueAt(job, LocalRuns.firstSlot(job), true) instanceof ForOwner leaving) {
+        if (belongsInGroup(job) && placement.queueAt(job, LocalRuns.firstSlot(job), true) instanceof ForOwner leaving) {
             local.announce(job);
             return leaving;
         }
@@ -37,15 +37,20 @@ record ClusterDriver(
         if (LocalRuns.mayWait(job)) {
             return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;
         }
-        return execution.mayBlock()
-                ? local.runHere(job, job.origin(), reply)
-                : placement.run(job, reply, Followers.NONE);
+        if (execution.mayBlock()) {
+            return local.runHere(job, job.origin(), reply);
+        }
+        JobState state = placement.run(job, reply, Followers.NONE);
+        if (state == Wait.BEHIND) {
+            routes.noteStall(job);
+        }
+        return state;
     }
 
-    /** Whether the job is a read that has not begun, and that writes would overtake before it is confirmed. */
-    private boolean isOutrun(Job job) {
+    /** Whether a job that could run at once would only be overtaken by other jobs of its slot, or wait for them. */
+    private boolean belongsInGroup(Job job) {
         if (!job.isAnnounced()) {
-            return isReadOfBusySlot(job);
+            return isReadOfBusySlot(job) || routes.wouldStall(job);
         }
         if (execution.mayBlock() || job.client().isPlaced() || !job.isBriefRead()) {
             return false;

@@ -129,6 +129,30 @@ final class JobRoutes {
         return busySlots.has(slot, execution.view().nowMillis());
     }
 
+    /** The job has to wait for reads or writes that its pipeline has made by itself. */
+    void noteStall(Job job) {
+        if (isPlain(job) && isLedHere(job)) {
+            busySlots.stalled(plan.getFirst().slot(), execution.view().nowMillis());
+        }
+    }
+
+    boolean wouldStall(Job job) {
+        return busySlots.hasStalls()
+                && isPlain(job)
+                && busySlots.stalls(LocalRuns.firstSlot(job), execution.view().nowMillis())
+                && isLedHere(job);
+    }
+
+    /** Whether the job is a read or a write of one key that needs no queue. */
+    private static boolean isPlain(Job job) {
+        Command command = job.command();
+        return job.isRead() ? isBriefRead(command) : command.has(CommandFlag.OVERWRITES) && Plan.hasOneKey(command);
+    }
+
+    private boolean isLedHere(Job job) {
+        return !plan.keysOf(job).isEmpty() && execution.owners().leads(plan.getFirst());
+    }
+
     /** Whether the job has to run in its own pipeline. */
     private static boolean stays(Job job) {
         if (job.request().count() > FORWARDED_MAX) {
