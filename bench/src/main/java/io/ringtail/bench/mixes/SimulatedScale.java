@@ -63,6 +63,7 @@ final class SimulatedScale {
         int batches = cluster.size() * clientsEach * Math.max(BATCHES_PER_CLIENT_MIN, OPERATIONS_PER_CLIENT / pipeline);
         IntFunction<List<List<String>>> batchFor =
                 node -> EncodedCommands.words(clients.get(node).next(pipeline));
+        cluster.rest();
         // Nodes learn how long answers take under this load, and keep the collections that it reads.
         Counts ignored = cluster.load(clientsEach, batches / 2, pipeline, batchFor);
         return cluster.load(clientsEach, batches, pipeline, batchFor);

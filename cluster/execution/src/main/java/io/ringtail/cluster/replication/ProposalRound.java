@@ -144,7 +144,9 @@ final class ProposalRound implements Calls.Callback {
     }
 
     private long chooseHurried() {
-        long secondId = second().chooseFor(batch.commandCount());
+        // Commands from many nodes arrive one by one, so their load shows as small proposals that overlap.
+        boolean trickles = shared.pendingEntries > batch.parts.size() && answers.includeStranger(votes.members);
+        long secondId = second().chooseFor(trickles ? SecondReplica.COMMANDS_MIN : batch.commandCount());
         long memberId = secondId == 0 ? 0 : answers.soleMember(votes.members, secondId);
         return memberId != 0 && at.speaksWith(memberId) ? memberId : 0;
     }

@@ -68,6 +68,7 @@ public final class Shards {
     private final boolean isQuorumPlain;
 
     private final long selfId;
+    private final List<Shard> allStrict;
 
     Shards(Ring ring, long selfId, LongFunction<Shard> shardOfId, StampLayout stamps) {
         this.selfId = selfId;
@@ -86,6 +87,7 @@ public final class Shards {
             alike.keyspaces().forEach(keyspace -> byKeyspace.put(keyspace, tables.getLast()));
         }
         isQuorumPlain = seats.stream().allMatch(seat -> isPlain(seat.replicas, ConsistencyLevel.QUORUM));
+        allStrict = findStrict();
     }
 
     private Seat seat(Shard shard, ReplicaSet set, List<Integer> leaders, Map<Council, Council> known) {
@@ -233,6 +235,10 @@ public final class Shards {
 
     /** The shards of all keyspaces whose own write level is strict. */
     public List<Shard> allStrict() {
+        return allStrict;
+    }
+
+    private List<Shard> findStrict() {
         return ring.topology().keyspaces().stream()
                 .filter(keyspace -> !keyspace.sloppy())
                 .flatMap(keyspace -> Arrays.stream(Objects.requireNonNull(byKeyspace.get(keyspace)).seats)

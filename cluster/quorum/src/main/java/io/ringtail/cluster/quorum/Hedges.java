@@ -48,7 +48,7 @@ public final class Hedges {
             ended = true;
             latency.setLate(memberId, false);
             if (tellsLatency) {
-                latency.note(memberId, loop.nanoTime() - sentNanos);
+                latency.noteRead(memberId, sentNanos, loop.nanoTime());
             }
         }
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Nearness {
     static final long WARM_UP_SECONDS = 10;
+    private static final double FOLLOWER_ADVANTAGE = 2;
     /** More than any answer takes. */
     private static final double COLD_NANOS = 1e13;
     /** More than that. */
@@ -44,8 +45,16 @@ final class Nearness {
         return cost(ring, memberId, 1);
     }
 
+    /**
+     * The own first follower is asked until it is much slower than another, and then once a second. So each node
+     * confirms for one other.
+     */
+    double costOfFollower(Ring ring, long memberId) {
+        return cost(ring, memberId, latency.isStale(memberId, loop.nanoTime()) ? Double.MAX_VALUE : FOLLOWER_ADVANTAGE);
+    }
+
     /** @param advantage the member's answers count as so many times faster */
-    double cost(Ring ring, long memberId, double advantage) {
+    private double cost(Ring ring, long memberId, double advantage) {
         if (memberId == selfId) {
             return -1;
         }

@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  * turn costs the same in a cluster of any size. Confined to the loop.
  */
 final class Neighbours {
-    /** The own first follower is asked until it is this much slower than another. So each node confirms for one other. */
-    private static final double FOLLOWER_ADVANTAGE = 2;
-
     private final long selfId;
     private final Reachability reachability;
     private final Nearness nearness;
@@ -89,7 +86,7 @@ final class Neighbours {
             Ring of = Objects.requireNonNull(ring);
             long id = of.topology().members().get(index).id();
             reachable[index] = index == selfIndex || reachability.isReachable(id);
-            costs[index] = nearness.cost(of, id, index == followerIndex ? FOLLOWER_ADVANTAGE : 1);
+            costs[index] = index == followerIndex ? nearness.costOfFollower(of, id) : nearness.cost(of, id);
         }
     }
 

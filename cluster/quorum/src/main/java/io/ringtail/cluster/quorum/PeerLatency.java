@@ -14,6 +14,7 @@ final class PeerLatency {
     private static final double MEAN_WEIGHT = 0.05;
     private static final double STEP = 0.05;
     private static final int LAST_RESORT_FACTOR = 4;
+    private static final long STALE_NANOS = 1_000_000_000;
     private static final long HEDGE_MIN_NANOS = 3_000_000;
     private static final long HEDGE_MAX_NANOS = 250_000_000;
 
@@ -21,6 +22,7 @@ final class PeerLatency {
         double meanNanos;
         double slowNanos = 10_000_000;
         boolean isLate;
+        long endedNanos;
     }
 
     private final Map<Long, Estimate> estimates = new ConcurrentHashMap<>();
@@ -36,6 +38,20 @@ final class PeerLatency {
         double step = estimate.slowNanos * STEP;
         estimate.slowNanos += nanos > estimate.slowNanos ? 0.99 * step : -0.01 * step;
         estimate.slowNanos = Math.clamp(estimate.slowNanos, HEDGE_MIN_NANOS, HEDGE_MAX_NANOS);
+    }
+
+    /** Takes note of how long a read has taken. After a pause, the earlier answers tell little. */
+    void noteRead(long memberId, long sentNanos, long nowNanos) {
+        Estimate estimate = of(memberId);
+        if (estimate.endedNanos != 0 && isStale(memberId, sentNanos)) {
+            estimate.meanNanos = nowNanos - sentNanos;
+        }
+        estimate.endedNanos = nowNanos;
+        note(memberId, nowNanos - sentNanos);
+    }
+
+    boolean isStale(long memberId, long nowNanos) {
+        return nowNanos - of(memberId).endedNanos > STALE_NANOS;
     }
 
     /** A member is late from a hedge until one of its requests ends. */

@@ -380,6 +380,11 @@ public final class Quorums {
         return confirmations.doubted;
     }
 
+    /** Counts a forwarded read for {@link #readsHedged}. */
+    public void countHedge() {
+        reads.sender.countHedge();
+    }
+
     public long readsHedged() {
         return reads.sender.hedged();
     }

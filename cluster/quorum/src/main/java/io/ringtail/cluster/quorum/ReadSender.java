@@ -33,6 +33,10 @@ final class ReadSender {
         this.reads = reads;
     }
 
+    void countHedge() {
+        hedged++;
+    }
+
     /** Any thread may ask. */
     long hedged() {
         return hedged;
@@ -147,7 +151,7 @@ final class ReadSender {
                 if (isAwaited(i) && !operation.repairing && !operation.isAnswered()) {
                     operation.note(memberId, "hedge", "slower than usual: somebody else is asked too");
                     if (reads.askInPlaceOf(operation, candidates[i])) {
-                        ReadSender.this.hedged++;
+                        countHedge();
                     }
                     if (isAwaited(i)) {
                         reads.evaluate(operation);

@@ -17,14 +17,18 @@ public record Destination(long memberId, int slot, boolean isLed, int copies, bo
         /** This node lacks the key, and the member reads it as for its own clients. */
         AS_READ,
         /** The same for a brief read, which may also follow its client's writes into their group. */
-        EITHER;
+        EITHER
+    }
 
-        /** The way of a batch with jobs of both ways; null if they need a batch each. */
-        public @Nullable Way with(Way other) {
-            if (this == EITHER || this == other) {
-                return other;
-            }
-            return other == EITHER ? this : null;
+    /** The way of a batch when this job has joined it; null if the job needs another batch. */
+    public @Nullable Way wayInBatch(Destination ofBatch, Way soFar) {
+        boolean followsWrites = way == Way.EITHER && soFar == Way.IN_GROUP;
+        if (slot != ofBatch.slot || (memberId != ofBatch.memberId && !followsWrites)) {
+            return null;
         }
+        if (soFar == Way.EITHER || soFar == way) {
+            return way;
+        }
+        return way == Way.EITHER ? soFar : null;
     }
 }

@@ -38,6 +38,7 @@ public final class GrownCluster implements AutoCloseable {
     private static final TurnCosts COSTS = TurnCosts.OF_SERVER;
     private static final long CLIENT_TRIP_NANOS = 600_000;
     private static final long STEP_MILLIS = 100;
+    private static final long REST_MILLIS = 1100;
     private static final long PATIENCE_MILLIS = 600_000;
 
     /** The connection of this class's own questions. Those of clients have the numbers from 1 on. */
@@ -83,6 +84,11 @@ public final class GrownCluster implements AutoCloseable {
         Reply ignored = ask(0, "FLUSHALL");
         ignored = ask(0, "SET", "first", "key");
         awaitCalm();
+    }
+
+    /** Lets the nodes forget how fast each other has answered under the last load. */
+    public void rest() {
+        world.runUntil(world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(REST_MILLIS));
     }
 
     public SimulatedNode node(int index) {

@@ -135,7 +135,10 @@ final class JobPlacement {
         if (waits) {
             return Wait.BEHIND;
         }
-        if (routes.seemsForeign(job) && routes.route(job, job.client(), false) instanceof Route.AtOwner replica) {
+        // Its record may have been fetched ahead.
+        if (!job.client().hasFetched()
+                && routes.seemsForeign(job)
+                && routes.route(job, job.client(), false) instanceof Route.AtOwner replica) {
             return overtakesPending(job) ? Wait.BEHIND : leaveFor(job, replica);
         }
         return JobState.READY;

@@ -71,7 +71,13 @@ final class JobRoutes {
     Route routeToQueue(Job job, ClientState client, boolean needsLocks) {
         describe(job);
         note(Trait.TRAVELS, mayTravel(job));
-        note(Trait.EXCLUDES_WRITERS, !job.isBriefRead() || suitsGroup(job));
+        if (job.isBriefRead()) {
+            Route ofRead = Router.route(plan, traits, execution.owners().placesOf(client));
+            if (ofRead instanceof Route.AtOwner || !suitsGroup(job)) {
+                return ofRead;
+            }
+        }
+        traits.add(Trait.EXCLUDES_WRITERS);
         note(Trait.NEEDS_LOCKS, needsLocks);
         return Router.route(plan, traits, execution.owners().placesOf(client));
     }

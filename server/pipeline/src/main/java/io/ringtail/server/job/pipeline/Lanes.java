@@ -10,7 +10,6 @@ import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Destination.Way;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.JobState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +22,6 @@ import org.slf4j.LoggerFactory;
  * The jobs that have left one pipeline and are not answered, and the pipeline's rule of order: a job waits for earlier
  * jobs only where they may touch the same slot, and it rather queues behind them at that slot's owner. Confined to the
  * event loop.
- *
- * <p>Replies leave in order, so those of forwarded reads may pile up here. Such a read therefore gets a share of {@link
- * JobBatch#REPLY_BYTES_MAX} that falls with its distance from the oldest job. If its reply is larger, it waits until it
- * is the oldest job itself.
  */
 final class Lanes {
 
@@ -65,11 +60,9 @@ final class Lanes {
     private final JobLoop loop;
     private final ClientState client;
     private final Listener listener;
+    private final ReadWindow window;
     private IntObjectHashMap<Lane> bySlot = new IntObjectHashMap<>(2);
-    /** The oldest job that is not answered, and all later ones. */
-    private ArrayDeque<Entry> inOrder = new ArrayDeque<>(0);
 
-    private int nextNumber;
     private int jobCount;
     /** Of lanes that a forwarded read has opened. */
     private int readLaneCount;
@@ -82,6 +75,7 @@ final class Lanes {
         this.loop = loop;
         this.client = client;
         this.listener = listener;
+        window = new ReadWindow(loop.turns());
     }
 
     boolean isEmpty() {
@@ -96,7 +90,7 @@ final class Lanes {
     /** The map and the queue never shrink by themselves. */
     void trim() {
         if (bySlot.isEmpty()) {
-            inOrder = new ArrayDeque<>(0);
+            window.trim();
             bySlot = new IntObjectHashMap<>(2);
         }
     }
@@ -140,32 +134,20 @@ final class Lanes {
         lane.add(job, to);
     }
 
-    private void wakeOldest() {
-        while (!inOrder.isEmpty() && inOrder.element().job.state() == JobState.ANSWERED) {
-            inOrder.remove();
-        }
-        if (inOrder.peek() instanceof Entry oldest && oldest.whenOldest instanceof Runnable send) {
-            oldest.whenOldest = null;
-            loop.turns().beforeTurnEnds(send);
-        }
-    }
-
     private static final class Entry {
         final Job job;
         final boolean isWide;
+        final boolean isForeignRead;
         final int number;
         /** Null if the job's route may be out of date. */
         @Nullable
         Destination routed;
 
-        /** Null unless the job waits until it is the oldest. */
-        @Nullable
-        Runnable whenOldest;
-
-        Entry(Job job, boolean isWide, int number) {
+        Entry(Job job, Destination to, int number) {
+            this.isForeignRead = to.way() != Way.IN_GROUP;
             this.number = number;
             this.job = job;
-            this.isWide = isWide;
+            this.isWide = to.isWide();
         }
     }
 
@@ -196,8 +178,7 @@ final class Lanes {
                 isGathering = true;
                 loop.turns().beforeTurnEnds(send);
             }
-            Entry entry = new Entry(job, to.isWide(), nextNumber++);
-            inOrder.add(entry);
+            Entry entry = new Entry(job, to, window.add(job));
             entry.routed = isGathering ? to : null;
             entries.add(entry);
         }
@@ -227,6 +208,9 @@ final class Lanes {
                 goOn();
             } else if (!listener.takesReplies()) {
                 sendLater();
+            } else if (entries.element().isForeignRead && !window.admits(entries.element().number)) {
+                entries.forEach(entry -> entry.routed = null);
+                window.await(entries.element().number, 0, send);
             } else {
                 Destination to = destination(entries.element());
                 if (to == null) {
@@ -256,9 +240,7 @@ final class Lanes {
                 takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX;
                 if (takesMore && !jobs.isEmpty()) {
                     Destination its = destination(entry);
-                    Way shared = its != null && its.memberId() == to.memberId() && its.slot() == to.slot()
-                            ? way.with(its.way())
-                            : null;
+                    Way shared = its == null ? null : its.wayInBatch(to, way);
                     takesMore = shared != null;
                     way = shared == null ? way : shared;
                 }
@@ -274,17 +256,21 @@ final class Lanes {
                 loop.owners().send(new JobBatch(to.slot(), of, jobs, this::ended), to, client);
                 return;
             }
-            int earlierCount = entries.element().number - inOrder.element().number;
-            JobBatch reads = new JobBatch(to.slot(), of, jobs, earlierCount == 0 ? this::ended : this::endedWithShare);
-            loop.owners().sendReads(reads, to, client, JobBatch.REPLY_BYTES_MAX / (1 + earlierCount));
+            int shareBytes = window.shareBytes(entries.element().number);
+            loop.owners()
+                    .sendReads(
+                            new JobBatch(to.slot(), of, jobs, reads -> ended(reads, shareBytes)),
+                            to,
+                            client,
+                            shareBytes);
         }
 
-        private void endedWithShare(JobBatch reads) {
-            if (reads.rest() != JobBatch.Rest.TOO_LONG || reads.answeredCount() > 0) {
+        /** Only the oldest read runs here instead, where nothing bounds its reply. */
+        private void ended(JobBatch reads, int shareBytes) {
+            if (reads.answeredCount() > 0 || shareBytes == JobBatch.REPLY_BYTES_MAX) {
                 ended(reads);
             } else {
-                entries.element().whenOldest = send;
-                wakeOldest();
+                window.await(entries.element().number, shareBytes, send);
             }
         }
 
@@ -349,7 +335,7 @@ final class Lanes {
             wideCount -= first.isWide ? 1 : 0;
             bytes -= first.job.bytes();
             listener.answered(first.job);
-            wakeOldest();
+            window.answered(first.job);
         }
 
         private void goOn() {

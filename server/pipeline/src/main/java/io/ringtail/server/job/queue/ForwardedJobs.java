@@ -143,7 +143,10 @@ public final class ForwardedJobs {
                 throw new MalformedMessageException(batch.jobs.get(i).command().fullName() + " among forwarded reads");
             }
         }
-        if (admit(batch, refusal)) {
+        if (jobCount >= JOBS_MAX) {
+            jobCount += batch.jobs.size();
+            batch.handBack(JobBatch.Rest.MOVED);
+        } else if (admit(batch, refusal)) {
             reads.accept(batch, replyBytesMax);
         }
     }
@@ -167,8 +170,7 @@ public final class ForwardedJobs {
     private Received read(int protocolVersion, int database, MessageReader in) {
         JobMessages.Sent sent = JobMessages.read(in);
         CommandTable table = services.table();
-        Caller caller = caller(protocolVersion, database, sent.user());
-        caller = sent.noTouch() ? caller.withoutTouch() : caller;
+        Caller caller = caller(protocolVersion, database, sent.user(), sent.noTouch());
         Command command = null;
         for (Request request : sent.requests()) {
             command = table.resolve(request);
@@ -213,16 +215,20 @@ public final class ForwardedJobs {
         return command.has(CommandFlag.SCRIPT) || (usesData && KeyPositions.hasKeys(command));
     }
 
-    private Caller caller(int protocolVersion, int database, JobMessages.@Nullable User user) {
+    private Caller caller(int protocolVersion, int database, JobMessages.@Nullable User user, boolean noTouch) {
         if (user != null) {
-            return Caller.elsewhere(
+            Caller restricted = Caller.elsewhere(
                     "node",
                     services.security().forwardedUser(user.name(), user.permissions()),
                     database,
                     protocolVersion);
+            return noTouch ? restricted.withoutTouch() : restricted;
         }
-        if (lastCaller.database() != database || lastCaller.protocolVersion() != protocolVersion) {
-            lastCaller = Caller.elsewhere("node", null, database, protocolVersion);
+        if (lastCaller.database() != database
+                || lastCaller.protocolVersion() != protocolVersion
+                || lastCaller.noTouch() != noTouch) {
+            Caller made = Caller.elsewhere("node", null, database, protocolVersion);
+            lastCaller = noTouch ? made.withoutTouch() : made;
         }
         return lastCaller;
     }

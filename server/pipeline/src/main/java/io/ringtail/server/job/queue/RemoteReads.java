@@ -124,6 +124,7 @@ public final class RemoteReads {
             protected void hedge() {
                 long second = askedCount == 1 && !batch.isOver() ? punctualReplica() : Places.NOBODY;
                 if (second != Places.NOBODY) {
+                    links.quorums().countHedge();
                     ask(second);
                 }
             }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.JobFindings.Finding;
+import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.protocol.ReplyScanner;
@@ -77,9 +78,9 @@ final class ProxiedReads {
 
     /** One pipeline, and the reads that it has not answered. A worker may call it as a {@link BufferMemory}. */
     private final class Run implements PipelineClient, TurnMember, BufferMemory {
-        private final BufferMemory shared = memory.forReplies(null);
+
         private final Pipeline pipeline =
-                new Pipeline(loop, this, null, new ClientState(), new ReplyMemory(this, memory.budget()));
+                new Pipeline(loop, this, null, new ClientState(), new ReplyMemory(this, MemoryBudget.UNLIMITED));
         private final List<Read> reads = new ArrayList<>();
         private int begunCount;
         private int answeredCount;
@@ -124,7 +125,7 @@ final class ProxiedReads {
             }
             while (pipeline.isFree() && begunCount < reads.size()) {
                 Read next = reads.get(begunCount);
-                // Only the last batch can have several jobs left, and its rest is handed back with a cancelled job.
+                // The jobs behind a cancelled one go back with it.
                 if (next.batch.isOver()
                         || (next.job != next.batch.next()
                                 && reads.get(begunCount - 1).job.isCancelled())) {
@@ -142,21 +143,22 @@ final class ProxiedReads {
             }
         }
 
-        /** Cancels a read as soon as its reply is sure to be too large. A writer grows by doubling. */
+        /** Cancels a read that finds no memory, or whose reply is sure to be too large. A writer grows by doubling. */
         @Override
         public @Nullable String refusal(long bytes) {
             Read running = reads.get(begunCount - 1);
-            if (!running.job.isCancelled() && writerBytes + bytes > 4L * (RUN_BYTES_MAX + running.replyBytesMax)) {
+            boolean isTooLarge = writerBytes + bytes > 4L * (RUN_BYTES_MAX + running.replyBytesMax);
+            if (!running.job.isCancelled() && (isTooLarge || !memory.budget().hasRoomFor(bytes))) {
                 running.job.cancelIf(() -> true);
                 throw Pause.BUSY.restart();
             }
-            return shared.refusal(bytes);
+            return null;
         }
 
         @Override
         public void add(long bytes) {
             writerBytes += bytes;
-            shared.add(bytes);
+            memory.budget().add(bytes);
         }
 
         @Override
@@ -213,7 +215,7 @@ final class ProxiedReads {
 
         private void countHeld() {
             long bytes = pipeline.replies().heldBytes();
-            shared.add(bytes - heldBytes);
+            memory.budget().add(bytes - heldBytes);
             heldBytes = bytes;
         }
 

@@ -259,6 +259,17 @@ class PipelineTest {
     }
 
     @Test
+    void afterALargeReplyOnlyAsManyReadsAreUnderWayAsFit() {
+        send("farget 1");
+        answerNext(1, "x".repeat(300_000));
+        send("farget 2;farget 3;farget 4;farget 5;farget 6");
+        assertThat(underWay()).isEqualTo("farget 2 / farget 3 / farget 4");
+        answer(2);
+        assertThat(underWay()).isEqualTo("farget 3 / farget 4 / farget 5 / farget 6");
+        answerAll();
+    }
+
+    @Test
     void forwardedReadsShareTheBatchOfTheirClientsWrites() {
         send("farget 1;incr 1;farget 1");
         assertThat(underWay()).isEqualTo("farget 1;incr 1;farget 1");
