@@ -113,6 +113,11 @@ public final class Pings {
         return nowMillis < restEndMillis;
     }
 
+    /** Whether a {@link #pulse} may be left out now. */
+    public boolean restsUndisturbed(long nowMillis) {
+        return rests(nowMillis) && doubts.count.get() == doubtsSeen;
+    }
+
     /** @param heardMillis when anything last came over the connection */
     public long silentMillis(long nowMillis, long heardMillis) {
         return Math.max(0, nowMillis - Math.max(heardMillis, restEndMillis));

@@ -118,6 +118,10 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
         listener.request(this, bytes, offset, size);
     }
 
+    boolean isStill() {
+        return socket.isStill();
+    }
+
     /** The connecting side pings when there is nothing else to say: one that is silent for long rests, or is gone. */
     void tick() {
         if (wasAsked && links.outgoing(memberId) instanceof OutgoingLink own && own.isLasting()) {

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * called silent for it.
  */
 public final class LoopLinks implements Transport {
+    /** A link on which nothing happens is looked after at one of so many pulses. */
+    private static final int STILL_PULSES = 20;
     /** Links and attempts by address to nodes that are no members, of one loop. */
     private static final int CONTACTS_MAX = 64;
 
@@ -54,6 +56,7 @@ public final class LoopLinks implements Transport {
     private boolean closed;
     private long pulseMillis;
     private long pulseNanos;
+    private long pulseCount;
 
     LoopLinks(PeerNetwork network, EventLoopLoop loop, @Nullable LoopName name) {
         this.network = network;
@@ -328,11 +331,16 @@ public final class LoopLinks implements Transport {
         for (Initiation initiation : List.copyOf(initiations)) {
             initiation.tick();
         }
+        boolean ticksAll = ++pulseCount % STILL_PULSES == 0;
         for (OutgoingLink link : List.copyOf(outgoing.values())) {
-            link.tick();
+            if (ticksAll || !link.isStill()) {
+                link.tick();
+            }
         }
         for (IncomingLink link : incoming) {
-            link.tick();
+            if (ticksAll || !link.isStill()) {
+                link.tick();
+            }
         }
         if (isControl()) {
             network.tick();

@@ -314,6 +314,10 @@ final class OutgoingLink implements PeerSocket.User {
         }
     }
 
+    boolean isStill() {
+        return socket != null && socket.isStill() && pings.restsUndisturbed(links.pulseMillis());
+    }
+
     void tick() {
         PeerSocket connected = socket;
         if (connected == null) {

@@ -81,6 +81,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     /** Until then it may be dealing with large messages that were sent to it, and has time for nothing else. */
     private long busyUntilMillis;
     private boolean hadBacklog;
+    private boolean isStill;
     private long queuedBefore;
     private long appendedBefore;
 
@@ -192,6 +193,18 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         return reader.bufferedBytes() == 0 && !inTurn;
     }
 
+    /** Whether the last {@link #tick} has left nothing to look after, and nothing has come or gone since. */
+    boolean isStill() {
+        return isStill;
+    }
+
+    private void stir() {
+        if (isStill) {
+            isStill = false;
+            progressMillis = links.pulseMillis();
+        }
+    }
+
     long queuedBytes() {
         return queue.queuedBytes() + delayed.bytes();
     }
@@ -221,6 +234,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     }
 
     private void read(ByteBuf in) {
+        stir();
         links.beginTurn();
         int bytes = in.readableBytes();
         PeerMetrics.Link established = counts;
@@ -300,6 +314,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         if (closing) {
             return false;
         }
+        stir();
         if (network.faults().dropsTo(peerId)) {
             lostOut = true;
             return true;
@@ -402,8 +417,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     // ---- the end
 
     /**
-     * Looks after a connection that is established: whether it still gets rid of its bytes. Called a few times a
-     * second.
+     * Looks after a connection that is established: whether it still gets rid of its bytes. Called at each pulse,
+     * unless it {@link #isStill}.
      */
     void tick() {
         checkPass();
@@ -430,6 +445,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             fail("it has not read for " + (links.pulseMillis() - progressMillis) + " ms while " + queued
                     + " bytes wait for it");
         }
+        isStill = queued == 0 && delayed.isEmpty() && !lostIn && !lostOut;
         hadBacklog = hasBacklog;
         queuedBefore = queued;
         appendedBefore = appended;

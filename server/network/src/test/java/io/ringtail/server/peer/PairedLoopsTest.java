@@ -6,13 +6,20 @@ import static org.awaitility.Awaitility.await;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.server.config.Configuration;
+import io.ringtail.server.loop.Sockets;
+import io.ringtail.server.tls.Fixtures;
+import io.ringtail.server.tls.Tls;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,6 +44,26 @@ final class PairedLoopsTest {
             awaitLinks(a, b, 2);
             assertServedByNumber(a, b);
             assertServedByNumber(b, a);
+        }
+    }
+
+    @Test
+    void loopsPairOverTls(@TempDir Path directory) throws IOException {
+        Fixtures files = new Fixtures(directory);
+        Configuration configuration = new Configuration();
+        configuration.start("tls-cluster", "yes");
+        configuration.start("tls-cert-file", files.file("ed25519.pem").toString());
+        configuration.start("tls-key-file", files.file("ed25519.pem").toString());
+        configuration.start("tls-ca-cert-file", files.file("ca.crt").toString());
+        try (Tls tls = new Tls(configuration)) {
+            tls.open();
+            Consumer<PeerNetwork> secure = network -> network.secure(() -> List.of("secret"), tls);
+            try (PeerNode a = new PeerNode(PeerNode.options(1), 3, Sockets.best(), secure);
+                    PeerNode b = new PeerNode(PeerNode.options(2), 3, Sockets.best(), secure)) {
+                PeerNode.introduce(a, b);
+                awaitLinks(a, b, 1);
+                assertServedByNumber(a, b);
+            }
         }
     }
 

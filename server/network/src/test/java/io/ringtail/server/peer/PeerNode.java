@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -155,6 +156,10 @@ final class PeerNode implements AutoCloseable {
     }
 
     PeerNode(PeerOptions options, int loopCount, Sockets sockets) {
+        this(options, loopCount, sockets, _ -> {});
+    }
+
+    PeerNode(PeerOptions options, int loopCount, Sockets sockets, Consumer<PeerNetwork> beforeOpen) {
         this.id = options.nodeId();
         controlLoop = new ControlLoop(sockets, pool);
         AtomicInteger number = new AtomicInteger();
@@ -165,6 +170,7 @@ final class PeerNode implements AutoCloseable {
         for (int i = 0; i < loopCount; i++) {
             data.add(new Desk(network.addLoop((EventLoop) eventLoops.next())));
         }
+        beforeOpen.accept(network);
         try {
             port = network.open();
         } catch (IOException e) {

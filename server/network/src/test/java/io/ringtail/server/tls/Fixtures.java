@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /** The files that OpenSSL has made by {@code make.sh}, copied into a directory when they are asked for. */
-record Fixtures(Path directory) {
+public record Fixtures(Path directory) {
     static final String PASSWORD = "sesame";
 
-    Path file(String name) throws IOException {
+    public Path file(String name) throws IOException {
         return copy(name, directory.resolve(name));
     }
 
