@@ -1,6 +1,7 @@
 package io.ringtail.simulation.world;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.transport.Pairing;
 import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.io.ByteArrayOutputStream;
@@ -14,8 +15,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection from one loop to another: requests one way, their answers the other. Lasts until it breaks, which its
- * ends learn at different moments.
+ * A connection from one loop to another: requests one way, their answers the other, unless a
+ * {@linkplain Pairing paired} link carries them. Lasts until it breaks, which its ends learn at different moments.
  *
  * <p>Made by the {@link SimulatedTransport} that connects. Confined to the world's thread.
  */
@@ -42,6 +43,9 @@ final class SimulatedLink {
     private final ReplyPath replyPath = new LinkReplyPath();
     private final Pings pings;
     private long heardMillis;
+    /** The link whose answers this one has carried. */
+    private @Nullable SimulatedLink carried;
+
     private boolean broken;
     private boolean upAtInitiator = true;
     private boolean upAtAcceptor = true;
@@ -92,11 +96,12 @@ final class SimulatedLink {
     }
 
     void pulse(int intervalMillis) {
-        if (pings.pulse(network.pulseMillis(), heardMillis, intervalMillis)) {
+        long nowMillis = network.pulseMillis();
+        if (!pings.restsUndisturbed(nowMillis) && pings.pulse(nowMillis, heardMillis, intervalMillis)) {
             network.sentPingOrPong(initiator.loop().machine());
             if (!broken && silentSinceNanos < 0) {
                 network.sentPingOrPong(acceptor.loop().machine());
-                heardMillis = network.pulseMillis();
+                heardMillis = nowMillis;
             }
         }
     }
@@ -113,6 +118,15 @@ final class SimulatedLink {
     boolean request(byte[] message, int offset, int size) {
         pings.asks(network.pulseMillis());
         return requests.add(message, offset, size);
+    }
+
+    private boolean carry(SimulatedLink paired, byte[] answer, int offset, int size) {
+        if (requests.underWayBytes + requests.turn.size() + size > Pairing.CARRIED_BYTES_MAX) {
+            return false;
+        }
+        // A late answer on a link that has been replaced must not hide the new link.
+        carried = paired.broken ? carried : paired;
+        return requests.add(answer, offset, size);
     }
 
     /** Tells whether its ends can hear each other from now on. */
@@ -157,6 +171,9 @@ final class SimulatedLink {
     private void downAtInitiator() {
         if (upAtInitiator) {
             upAtInitiator = false;
+            if (carried != null) {
+                carried.breakNow();
+            }
             initiator.linkDown(this);
         }
     }
@@ -244,8 +261,6 @@ final class SimulatedLink {
             }
             if (this == replies) {
                 heardMillis = network.pulseMillis();
-            } else if (acceptor.linkTo(initiator.memberId()) instanceof SimulatedLink back) {
-                back.pings.wasAsked(network.pulseMillis());
             }
             int start = 0;
             for (int end : batch.ends) {
@@ -265,6 +280,13 @@ final class SimulatedLink {
         private void deliverRequest(byte[] bytes, int offset, int size) {
             if (!upAtAcceptor) {
                 return;
+            }
+            if (size > 0 && Pairing.carries(bytes[offset])) {
+                to.listener().reply(from.memberId(), bytes, offset, size);
+                return;
+            }
+            if (to.linkTo(from.memberId()) instanceof SimulatedLink back) {
+                back.pings.wasAsked(network.pulseMillis());
             }
             if (size > 0 && network.arrivesTwice(bytes[offset] & 0xFF)) {
                 byte[] copy = Arrays.copyOfRange(bytes, offset, offset + size);
@@ -301,7 +323,13 @@ final class SimulatedLink {
 
         @Override
         public void send(byte[] message, int offset, int size) {
-            if (upAtAcceptor && acceptor.loop().isAlive() && !replies.add(message, offset, size)) {
+            if (!upAtAcceptor || !acceptor.loop().isAlive()) {
+                return;
+            }
+            boolean isCarried = Pairing.carries(message[offset])
+                    && partner() instanceof SimulatedLink back
+                    && back.carry(SimulatedLink.this, message, offset, size);
+            if (!isCarried && !replies.add(message, offset, size)) {
                 // The asker does not read: what a server does with such a peer.
                 breakNow();
             }

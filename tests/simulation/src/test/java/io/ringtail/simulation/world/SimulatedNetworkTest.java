@@ -2,6 +2,7 @@ package io.ringtail.simulation.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -31,9 +32,13 @@ class SimulatedNetworkTest {
         boolean answers = true;
 
         Node(SimulatedMachine machine) {
+            this(machine, 1);
+        }
+
+        Node(SimulatedMachine machine, int kind) {
             this.machine = machine;
             this.loop = machine.newLoop("data-0");
-            this.transport = world.network().open(loop, 1, id(machine), () -> ProtocolVersion.NEWEST);
+            this.transport = world.network().open(loop, kind, id(machine), () -> ProtocolVersion.NEWEST);
             transport.start(this);
         }
 
@@ -115,6 +120,42 @@ class SimulatedNetworkTest {
         // One there and one back.
         assertThat(world.network().traffic().batches() - batches).isEqualTo(2);
         assertThat(world.network().traffic().messages()).isEqualTo(6);
+    }
+
+    @Test
+    void aPairedLinkCarriesAnswersAndTakesTheOtherDownWithIt() {
+        link();
+        a.answers = false;
+        b.answers = false;
+        a.send(b, "x");
+        runMillis(100);
+        long batches = world.network().traffic().batches();
+
+        b.paths.getFirst().send(new byte[] {(byte) MessageType.JOBS_REPLY.code()}, 0, 1);
+        b.transport.send(1, new byte[] {'x'}, 0, 1);
+        runMillis(100);
+
+        assertThat(world.network().traffic().batches() - batches).isEqualTo(1);
+        assertThat(a.told).containsExactly("reply " + (char) MessageType.JOBS_REPLY.code(), "request x");
+        b.transport.members(List.of());
+        runMillis(100);
+        assertThat(a.told).contains("down 2");
+    }
+
+    @Test
+    void aRestingLinkIsNotPingedAndLearnsOfACutFromTheFirstLoop() {
+        Node second = new Node(one, 2);
+        second.transport.members(List.of(member(two)));
+        link();
+        runMillis(1000);
+        long before = world.network().pingsAndPongs();
+        runMillis(1000);
+        assertThat(world.network().pingsAndPongs() - before).as("of the two first loops").isEqualTo(40);
+
+        world.network().cut(two, one, true);
+        runMillis(650);
+
+        assertThat(second.transport.isResponsive(2)).isFalse();
     }
 
     @Test
