@@ -35,6 +35,11 @@ final class ScaleCountsTest {
                     assertCounts(filled, mix, size, 16);
                 }
             }
+            for (String mix : List.of("timelines", "leaderboard")) {
+                Counts plain = new SimulatedScale(cluster, mix).count(ClientMode.PLAIN, CLIENTS_EACH, 1);
+                assertThat(plain.socketWrites()).as(mix).isLessThanOrEqualTo(FURTHER_WRITES_OF_PLAIN_MAX);
+                assertThat(plain.fetches()).as(mix).isZero();
+            }
         }
     }
 
@@ -67,11 +72,7 @@ final class ScaleCountsTest {
                 .isLessThanOrEqualTo(FURTHER_WRITES_OF_PLAIN_MAX);
         double ofThree = loggedByThree.computeIfAbsent(List.of(mix, pipeline), _ -> direct.loggedBytes());
         assertThat(direct.loggedBytes()).as(row).isLessThanOrEqualTo(1.2 * ofThree);
-        // Popular keys load their own nodes, and a run of pipelines is too short to even out.
-        if (mix.equals("sessions") && pipeline == 1) {
-            assertThat(List.of(direct.busiestNode(), plain.busiestNode()))
-                    .as(row)
-                    .allMatch(busiest -> busiest <= 1.15);
-        }
+        assertThat(plain.fetches()).as(row).isZero();
+        assertThat(List.of(direct.busiestNode(), plain.busiestNode())).as(row).allMatch(busiest -> busiest <= 1.15);
     }
 }

@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +41,16 @@ final class TeamsCodec {
 
     private static void write(MessageWriter out, Topology topology, List<List<Long>> teams) {
         Map<List<Long>, Integer> indexes = new LinkedHashMap<>();
-        teams.forEach(team -> indexes.putIfAbsent(team, indexes.size()));
+        int[] indexOfEach = new int[teams.size()];
+        for (int i = 0; i < indexOfEach.length; i++) {
+            boolean continuesRun = i > 0 && teams.get(i).equals(teams.get(i - 1));
+            indexOfEach[i] =
+                    continuesRun ? indexOfEach[i - 1] : indexes.computeIfAbsent(teams.get(i), _ -> indexes.size());
+        }
         out.writeList(
                 List.copyOf(indexes.keySet()),
                 team -> out.writeList(team, id -> out.writeVarint(topology.indexOf(id))));
-        teams.forEach(team -> out.writeVarint(indexes.getOrDefault(team, 0)));
+        Arrays.stream(indexOfEach).forEach(out::writeVarint);
     }
 
     /** @param without all of the topology that comes before its teams */

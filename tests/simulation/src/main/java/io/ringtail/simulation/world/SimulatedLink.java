@@ -4,6 +4,7 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.transport.Pairing;
 import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.cluster.transport.Transport;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -115,9 +116,9 @@ final class SimulatedLink {
     }
 
     /** Queues a request; false when too much is queued. */
-    boolean request(byte[] message, int offset, int size) {
+    boolean request(byte[] message, int offset, int size, boolean isUnhurried) {
         pings.asks(network.pulseMillis());
-        return requests.add(message, offset, size);
+        return requests.add(message, offset, size, isUnhurried);
     }
 
     private boolean carry(SimulatedLink paired, byte[] answer, int offset, int size) {
@@ -187,6 +188,7 @@ final class SimulatedLink {
         private final List<Integer> ends = new ArrayList<>();
         private long underWayBytes;
         private long lastArrivalNanos;
+        private boolean isInTurn;
 
         private Channel(SimulatedTransport from, SimulatedTransport to) {
             this.from = from;
@@ -194,19 +196,33 @@ final class SimulatedLink {
         }
 
         private boolean add(byte[] message, int offset, int size) {
+            return add(message, offset, size, false);
+        }
+
+        private boolean add(byte[] message, int offset, int size, boolean isUnhurried) {
             if (underWayBytes + turn.size() + size > UNDER_WAY_MAX_BYTES) {
                 return false;
             }
             turn.write(message, offset, size);
             ends.add(turn.size());
-            if (ends.size() == 1) {
-                from.hasSent(this);
+            if (!isUnhurried) {
+                joinTurn();
+            } else if (ends.size() == 1) {
+                from.loop().schedule(this::joinTurn, Transport.UNHURRIED_MILLIS);
             }
             return true;
         }
 
+        private void joinTurn() {
+            if (!isInTurn) {
+                isInTurn = true;
+                from.hasSent(this);
+            }
+        }
+
         /** Puts what the turn has sent on its way. */
         void flush() {
+            isInTurn = false;
             if (ends.isEmpty()) {
                 return;
             }

@@ -98,9 +98,18 @@ public final class SimulatedTransport implements Transport, Links {
 
     @Override
     public boolean send(long memberId, byte[] message, int offset, int size) {
+        return send(memberId, message, offset, size, false);
+    }
+
+    @Override
+    public boolean sendUnhurried(long memberId, byte[] message, int offset, int size) {
+        return send(memberId, message, offset, size, true);
+    }
+
+    private boolean send(long memberId, byte[] message, int offset, int size, boolean isUnhurried) {
         Peer peer = peers.get(memberId);
         SimulatedLink link = peer == null ? null : peer.link;
-        return link != null && link.isUp() && link.request(message, offset, size);
+        return link != null && link.isUp() && link.request(message, offset, size, isUnhurried);
     }
 
     @Override
