@@ -23,6 +23,7 @@ public interface NodeFactory {
      * @param mending how replicas that missed something come to have it
      * @param flaws planted
      * @param program its version and settings
+     * @param site with which it joins
      */
     record Setup(
             SimulatedMachine machine,
@@ -32,7 +33,24 @@ public interface NodeFactory {
             Consumer<Adoption> topologies,
             Mending mending,
             Set<Flaw> flaws,
-            Program program) {}
+            Program program,
+            Site site) {
+        /** Of a node without a rack, and of weight 1. */
+        public Setup(
+                SimulatedMachine machine,
+                List<String> contacts,
+                int dataLoops,
+                List<Keyspace> keyspaces,
+                Consumer<Adoption> topologies,
+                Mending mending,
+                Set<Flaw> flaws,
+                Program program) {
+            this(machine, contacts, dataLoops, keyspaces, topologies, mending, flaws, program, new Site("", 1));
+        }
+    }
+
+    /** The settings {@code rack}, which may be empty, and {@code weight}. Immutable. */
+    record Site(String rack, int weight) {}
 
     SimulatedNode create(Setup setup);
 }

@@ -50,6 +50,9 @@ public interface SimulatedNode {
     /** Asks for a member to be given another weight; nothing comes of it where that cannot be. */
     void reweigh(long memberId, int weight);
 
+    /** Asks for the change that {@code RT.REGROUP} makes. A simulated node has no worker that could run the command. */
+    void regroup();
+
     /** Asks for a member to hand over all that it owns and to go. */
     void sendAway(long memberId);
 

@@ -50,9 +50,10 @@ public final class SimulationCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "COUNT",
             defaultValue = "0",
-            description = "of each cluster (default: 3 to 6, with --strict also 1, with --old 1 to 7,"
-                    + " as the seed says)")
-    private int nodes;
+            converter = NodeRange.Parser.class,
+            description = "that each cluster begins with, or a range such as 3-12, in which larger clusters are rarer"
+                    + " (default: 3 to 6, with --strict also 1, with --old 1 to 12, as the seed says)")
+    private NodeRange nodes = new NodeRange(0, 0);
 
     @Option(names = "--strict", description = "check that counters, locks, queues and transfers are linearizable")
     private boolean strict;
@@ -118,7 +119,7 @@ public final class SimulationCommand implements Callable<Integer> {
         }
         long startNanos = System.nanoTime();
         long limitNanos = timed ? (long) (minutes * TimeUnit.MINUTES.toNanos(1)) : Long.MAX_VALUE;
-        SimulationOptions options = SimulationOptions.DEFAULT.withNodes(nodes).withFaultSeconds(faultSeconds)
+        SimulationOptions options = SimulationOptions.DEFAULT.withFaultSeconds(faultSeconds)
                 .withFlaws(flaw == null ? Set.of() : Set.of(flaw))
                 .withWorkloads(workload == null ? SimulationOptions.DEFAULT.workloads() : Set.of(workload));
         boolean hasUsualLength = faultSeconds == SimulationOptions.DEFAULT.faultSeconds();
@@ -129,7 +130,8 @@ public final class SimulationCommand implements Callable<Integer> {
         long operations = 0;
         long faults = 0;
         while ((seeds == 0 || run < seeds) && (run == 0 || System.nanoTime() - startNanos < limitNanos)) {
-            SimulationResult result = series.run(seed + run, options);
+            int nodeCount = nodes.countFor(seed + run);
+            SimulationResult result = series.run(seed + run, options.withNodes(nodeCount));
             run++;
             operations += result.operations();
             faults += result.faults().size();
@@ -139,7 +141,7 @@ public final class SimulationCommand implements Callable<Integer> {
                         + (strict ? " --strict" : "")
                         + (old ? " --old" : "")
                         + (workload == null ? "" : " --workload " + workload)
-                        + (nodes == 0 ? "" : " --nodes " + nodes)
+                        + (nodeCount == 0 ? "" : " --nodes " + nodeCount)
                         + (hasUsualLength ? "" : " --fault-seconds " + faultSeconds)
                         + (flaw == null ? "" : " --flaw " + flaw));
                 out.flush();

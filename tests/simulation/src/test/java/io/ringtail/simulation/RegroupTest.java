@@ -49,7 +49,7 @@ final class RegroupTest {
             assertThat(topology(stage, 0).hasTeams()).isFalse();
             assertThat(topology(stage, 0).owners()).isEqualTo(before.owners());
 
-            stage.regroup(0);
+            stage.node(0).regroup();
             stage.passUntil(() -> topology(stage, 0).transition().isMoving());
             if (killed >= 0) {
                 stage.crash(killed, 4000);

@@ -83,10 +83,10 @@ class SimulationTest {
                         setup.program()));
         int code = new CommandLine(new SimulationCommand(() -> flawed, new OldRuns()))
                 .setOut(new PrintWriter(output))
-                .execute("--seed", "21", "--minutes", "0.5", "--nodes", "4");
+                .execute("--seed", "21", "--minutes", "0.5", "--nodes", "4-5");
         assertThat(code).isEqualTo(1);
         assertThat(output.toString())
                 .contains("violation", "faults:", "history of ")
-                .containsPattern("to repeat it: \\./ringtail simulate --seed \\d+ --seeds 1 --nodes 4\n");
+                .containsPattern("to repeat it: \\./ringtail simulate --seed \\d+ --seeds 1 --nodes [45]\n");
     }
 }

@@ -189,11 +189,6 @@ final class Stage implements AutoCloseable {
         pass(3000);
     }
 
-    /** What {@code RT.REGROUP} does. A simulated node has no worker that could wait for it. */
-    void regroup(int node) {
-        node(node).reweigh(memberId(node), 1);
-    }
-
     /** Writes large values until the node has noticed. */
     void fillDisk(int node) {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.DISK_FULL, node, node, 600_000 * MILLI, 0));

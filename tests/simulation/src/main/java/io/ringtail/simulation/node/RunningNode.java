@@ -294,7 +294,8 @@ final class RunningNode implements SimulatedNode {
         controlTransport.start(node.controlListener());
         MembershipSettings settings = new MembershipSettings(
                 "simulated",
-                new Member(store.nodeId(), machine.host(), SimulatedMachine.NODE_PORT, CLIENT_PORT, 1, "", datacenter()),
+                new Member(store.nodeId(), machine.host(), SimulatedMachine.NODE_PORT, CLIENT_PORT,
+                        setup.site().weight(), setup.site().rack(), datacenter()),
                 sizes.partitions(),
                 setup.keyspaces(),
                 setup.contacts().stream().map(host -> new Seed(host, SimulatedMachine.NODE_PORT)).toList(),
@@ -357,6 +358,11 @@ final class RunningNode implements SimulatedNode {
             boolean regroups = !now.hasTeams() && !now.transition().isMoving() && node.allSpeak(ProtocolVersion.TEAMS);
             return regroups ? next.regrouped() : next;
         });
+    }
+
+    @Override
+    public void regroup() {
+        propose(now -> now.members().size() == 1 ? now : TransitionGoal.of(now.regrouped()).begun(List.of()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.simulation.Mending;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -33,24 +35,30 @@ final class AgingCluster implements AutoCloseable {
     private static final long STEP_MILLIS = 50;
     private static final long PATIENCE_MILLIS = 120_000;
 
+    final Set<Flaw> flaws;
+
     private final SimulatedWorld world;
     private final Journal journal;
     private final NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD);
     private final RandomGenerator random;
     private final List<Keyspace> keyspaces;
-    private final Set<Flaw> flaws;
     private final int dataLoops;
     private final Mending mending;
-    private final Program program;
+    private final SyncPolicy syncPolicy;
+    private final Fleet fleet;
+    private final Map<Integer, NodeFactory.Site> sites = new TreeMap<>();
+
+    /** The indexes of the members that wait for their upgrade. */
+    private final Set<Integer> older = new TreeSet<>();
 
     /** By the index of the machine. A member that is down has its last life here. */
     private final Map<Integer, SimulatedNode> members = new TreeMap<>();
 
     AgingCluster(SimulatedWorld world, Journal journal, List<Keyspace> keyspaces, Set<Flaw> flaws) {
-        this(world, journal, keyspaces, flaws, false);
+        this(world, journal, keyspaces, flaws, Fleet.UNIFORM);
     }
 
-    AgingCluster(SimulatedWorld world, Journal journal, List<Keyspace> keyspaces, Set<Flaw> flaws, boolean hasSearch) {
+    AgingCluster(SimulatedWorld world, Journal journal, List<Keyspace> keyspaces, Set<Flaw> flaws, Fleet fleet) {
         this.world = world;
         this.journal = journal;
         this.random = world.newRandom();
@@ -58,8 +66,8 @@ final class AgingCluster implements AutoCloseable {
         this.flaws = flaws;
         dataLoops = 1 + random.nextInt(2);
         mending = random.nextInt(4) == 0 ? Mending.REPAIR : Mending.HINTS_AND_REPAIR;
-        program = new Program(
-                ProtocolVersion.NEWEST, random.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC, hasSearch);
+        syncPolicy = random.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
+        this.fleet = fleet;
     }
 
     int size() {
@@ -83,6 +91,18 @@ final class AgingCluster implements AutoCloseable {
                 .filter(index -> machine(index).isOn())
                 .map(this::node)
                 .toList();
+    }
+
+    Topology topology() {
+        return running().getFirst().leadership().local.ringView.ring().topology();
+    }
+
+    List<Integer> older() {
+        return List.copyOf(older);
+    }
+
+    boolean isMixed() {
+        return !older.isEmpty() && older.size() < size();
     }
 
     // ---- time
@@ -166,6 +186,10 @@ final class AgingCluster implements AutoCloseable {
             machine.replaceDisk(new SimulatedFileSystem());
             journal.reach(Milestone.MACHINE_RETURNED);
         }
+        if (fleet.firstVersion() < ProtocolVersion.NEWEST && older.size() == size()) {
+            older.add(machine.index());
+        }
+        sites.put(machine.index(), fleet.drawSite(random, machine.index()));
         start(machine.index());
         return machine.index();
     }
@@ -189,21 +213,65 @@ final class AgingCluster implements AutoCloseable {
         machine(index).crash(false);
         leaving.crash();
         members.remove(index);
+        older.remove(index);
         journal.note("n" + index + " has left");
         if (size() == 1) {
             journal.reach(Milestone.SHRUNK_TO_ONE);
         }
     }
 
+    /** Gives a member another weight. Partitions move afterwards. */
+    void reweigh(int index) {
+        NodeFactory.Site site = Objects.requireNonNull(sites.get(index));
+        int weight = 1 + (site.weight() + random.nextInt(Fleet.WEIGHT_MAX - 1)) % Fleet.WEIGHT_MAX;
+        long memberId = node(index).memberId();
+        journal.note("n" + index + " gets the weight " + weight);
+        sites.put(index, new NodeFactory.Site(site.rack(), weight));
+        insist(
+                "a weight changes",
+                () -> node(index).reweigh(memberId, weight),
+                () -> topology().members().get(topology().indexOf(memberId)).weight() == weight);
+        journal.reach(Milestone.WEIGHT_CHANGED);
+    }
+
+    /** The member has the newest program from its next start on. */
+    void installUpgrade(int index) {
+        journal.note("n" + index + " is upgraded");
+        older.remove(index);
+    }
+
+    /** Gives an upgraded cluster teams, through a member. Partitions move afterwards. */
+    void regroup(int index) {
+        journal.note("n" + index + " regroups the cluster");
+        insist("the cluster gets teams", node(index)::regroup, () -> topology().hasTeams());
+        if (!running().getFirst().isSettled()) {
+            journal.reach(Milestone.REGROUPED);
+        }
+    }
+
+    /** A request may lose against another change of the topology. */
+    private void insist(String what, Runnable request, BooleanSupplier isDone) {
+        await(what, () -> {
+            if (isDone.getAsBoolean()) {
+                return true;
+            }
+            request.run();
+            return false;
+        });
+    }
+
     void start(int index) {
-        journal.note("n" + index + (members.containsKey(index) ? " starts" : " joins"));
+        NodeFactory.Site site = Objects.requireNonNull(sites.get(index));
+        int version = older.contains(index) ? fleet.firstVersion() : ProtocolVersion.NEWEST;
+        Program program = new Program(version, syncPolicy, fleet.hasSearch());
+        journal.note("n" + index + (members.containsKey(index) ? " starts" : " joins at " + site));
         List<String> contacts = indexes().stream()
                 .filter(other -> other != index)
                 .map(other -> machine(other).host())
                 .toList();
         machine(index).switchOn();
         SimulatedNode node = factory.create(new NodeFactory.Setup(
-                machine(index), contacts, dataLoops, keyspaces, _ -> {}, mending, flaws, program));
+                machine(index), contacts, dataLoops, keyspaces, _ -> {}, mending, flaws, program, site));
         members.put(index, node);
         node.store().holdCompactions(random.nextInt(3) != 0);
         node.start();
@@ -216,7 +284,7 @@ final class AgingCluster implements AutoCloseable {
         journal.note("n" + index + (isKilled ? " is killed" : " stops"));
         journal.reach(isKilled ? Milestone.KILLED : Milestone.STOPPED);
         if (isKilled) {
-            machine(index).crash(program.syncPolicy() == SyncPolicy.ALWAYS && random.nextInt(4) == 0);
+            machine(index).crash(syncPolicy == SyncPolicy.ALWAYS && random.nextInt(4) == 0);
             node(index).crash();
         } else {
             node(index).stop();
@@ -244,6 +312,6 @@ final class AgingCluster implements AutoCloseable {
     @Override
     public String toString() {
         return keyspaces.getFirst().replicationFactor() + " replicas, " + dataLoops + " loops, " + mending
-                + ", appendfsync " + program.syncPolicy().name().toLowerCase(Locale.ROOT);
+                + ", appendfsync " + syncPolicy.name().toLowerCase(Locale.ROOT) + ", " + fleet;
     }
 }

@@ -1,5 +1,6 @@
 package io.ringtail.simulation.old;
 
+import io.ringtail.cluster.topology.Member;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -80,6 +81,7 @@ final class Lives {
 
     /** The members have changed. */
     void notePlacement(List<String> keys) {
+        noteMembers(replicasOf(keys.getFirst()).size());
         for (String key : keys) {
             List<Long> now = replicasOf(key);
             Set<Long> former = formerReplicas.computeIfAbsent(key, _ -> new HashSet<>());
@@ -89,6 +91,23 @@ final class Lives {
             former.addAll(replicas.getOrDefault(key, List.of()));
             now.forEach(former::remove);
             replicas.put(key, now);
+        }
+    }
+
+    private void noteMembers(int replicaCount) {
+        List<Member> members = cluster.topology().members();
+        if (members.size() >= 10) {
+            journal.reach(Milestone.TEN_MEMBERS);
+        }
+        if (members.size() > replicaCount
+                && members.stream().map(Member::rack).distinct().count() > 1) {
+            journal.reach(Milestone.SEVERAL_RACKS);
+        }
+        if (members.stream().map(Member::weight).distinct().count() > 1) {
+            journal.reach(Milestone.UNEQUAL_WEIGHTS);
+        }
+        if (cluster.isMixed()) {
+            journal.reach(Milestone.MIXED_VERSIONS);
         }
     }
 

@@ -28,5 +28,16 @@ public enum Milestone {
     SHRUNK_TO_ONE,
     /** A node starts on a copy that has a key whose deletion has settled since. */
     OLD_COPY_STARTED,
-    BACKUP_RESTORED
+    BACKUP_RESTORED,
+    TEN_MEMBERS,
+    /** Members stand in several racks, and are more than the replicas of a key. */
+    SEVERAL_RACKS,
+    UNEQUAL_WEIGHTS,
+    WEIGHT_CHANGED,
+    /** Members speak different versions of the node protocol. */
+    MIXED_VERSIONS,
+    /** A member joins, leaves or gets another weight meanwhile. */
+    MOVED_WHILE_MIXED,
+    /** An upgraded cluster has got teams, and had partitions to move for that. */
+    REGROUPED
 }

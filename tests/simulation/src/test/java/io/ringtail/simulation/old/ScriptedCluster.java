@@ -24,8 +24,8 @@ final class ScriptedCluster implements AutoCloseable {
     ScriptedCluster() {
         Keyspace sloppy = new Keyspace("sloppy:", 3, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, true);
         Keyspace single = new Keyspace("single:", 1, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
-        members =
-                new AgingCluster(world, new Journal(world), List.of(Keyspace.DEFAULT, single, sloppy), Set.of(), true);
+        members = new AgingCluster(
+                world, new Journal(world), List.of(Keyspace.DEFAULT, single, sloppy), Set.of(), Fleet.WITH_SEARCH);
         join();
     }
 
