@@ -1,15 +1,16 @@
 package io.ringtail.server.job.queue;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.server.job.pipeline.JobBatch;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Holds forwarded jobs back while this node starts. A member without leaders forwards to a key's first replica as soon
- * as its own link is up, and gives every error to its client. This node may not know the time yet, or lack its own
- * links. All jobs together wait for at most one {@code write-timeout}. Confined to its event loop.
+ * Holds forwarded jobs back while this node starts. A job without a leader comes to a key's first replica as soon as
+ * its sender's link is up, and the sender gives every error to its client. This node may not know the time yet, or lack
+ * its own links. All jobs together wait for at most one {@code write-timeout}. Confined to its event loop.
  */
 final class EarlyJobs {
     private static final int LOOK_MILLIS = 10;
@@ -26,26 +27,36 @@ final class EarlyJobs {
     }
 
     void add(long senderId, JobBatch batch) {
-        if (!held.isEmpty()) {
-            held.add(batch);
-        } else if (links.calls().version(senderId) < ProtocolVersion.LEADERS) {
-            // The version is 0 until this node has a link to the sender.
-            held.add(batch);
-            maybeRelease();
-        } else {
+        if (looksLeft == 0 && held.isEmpty()) {
             queues.add(batch);
+            return;
+        }
+        held.add(batch);
+        if (held.size() == 1) {
+            maybeRelease(senderId);
         }
     }
 
-    private void maybeRelease() {
-        if (looksLeft > 0 && !links.canServeAll()) {
+    private void maybeRelease(long senderId) {
+        if (looksLeft > 0 && isStarting(senderId)) {
             looksLeft--;
-            links.loop().schedule(this::maybeRelease, LOOK_MILLIS);
+            links.loop().schedule(() -> maybeRelease(senderId), LOOK_MILLIS);
             return;
         }
         looksLeft = 0;
         while (held.poll() instanceof JobBatch batch) {
             queues.add(batch);
         }
+    }
+
+    /** A version is 0 until the first link. Once all members were linked, a missing quorum is no matter of the start. */
+    private boolean isStarting(long senderId) {
+        ClusterNode node = links.node();
+        boolean mayLackLinks = node.ring().topology().members().stream()
+                .anyMatch(member ->
+                        member.id() != node.selfId() && links.calls().version(member.id()) < ProtocolVersion.LEADERS);
+        return node.refusal() != null
+                || node.clock().refusal() != null
+                || (mayLackLinks && (links.calls().version(senderId) == 0 || !links.canServeAll()));
     }
 }

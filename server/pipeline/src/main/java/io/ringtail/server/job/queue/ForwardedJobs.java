@@ -44,7 +44,6 @@ public final class ForwardedJobs {
     private final Services services;
     private final DataLoop links;
     private final Dispatcher dispatcher;
-    private final LoopQueue queues;
     private final EarlyJobs early;
     private final MessageWriter out = new MessageWriter();
     private Caller lastCaller = Caller.elsewhere("node", null, 0, 2);
@@ -57,7 +56,6 @@ public final class ForwardedJobs {
         this.services = services;
         this.links = links;
         this.dispatcher = dispatcher;
-        this.queues = queues;
         early = new EarlyJobs(links, queues);
         links.serve(MessageType.JOBS, (from, id, body) -> jobs(from, id, own(body)));
         links.serve(MessageType.FORWARD, (from, id, body) -> forward(from, id, own(body)));
@@ -105,7 +103,7 @@ public final class ForwardedJobs {
             made.answerAhead(ahead);
         }
         if (admit(made, refusal)) {
-            queues.add(made);
+            early.add(from.memberId(), made);
         }
     }
 
