@@ -183,11 +183,6 @@ class RestoredMomentsTest {
 
         void check() throws IOException {
             var _ = insist(forAllAccounts("SET #text " + LARGE_STRING));
-            if (scene.isSloppy()) {
-                // Primaries follow the leaders, which move after the last join. A write that two primaries lose is
-                // missing in the cluster itself, and says nothing about the restore.
-                pass(1000);
-            }
             backUpUnderLoad();
             List<List<String>> journals = Stream.of(insist(forAllAccounts("LRANGE #journal 0 -1;ECHO ,"))
                             .split(",", -1))

@@ -10,6 +10,7 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.simulation.node.RunningNodeFactory;
+import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedWorld;
 import java.util.Arrays;
 import java.util.Collections;
@@ -54,17 +55,22 @@ final class Stage implements AutoCloseable {
 
     static Stage withReplicas(int replicas, int nodes) {
         Keyspace keyspace = new Keyspace("", replicas, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
-        return new Stage(Set.of(), new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, List.of()), nodes, keyspace);
+        return withKeyspace(keyspace, nodes, 1);
+    }
+
+    static Stage withKeyspace(Keyspace keyspace, int nodes, int loops) {
+        Deployment newest = new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, List.of());
+        return new Stage(Set.of(), newest, nodes, keyspace, loops);
     }
 
     private Stage(Set<Flaw> flaws, Deployment deployment, int nodes) {
-        this(flaws, deployment, nodes, Keyspace.DEFAULT);
+        this(flaws, deployment, nodes, Keyspace.DEFAULT, 1);
     }
 
-    private Stage(Set<Flaw> flaws, Deployment deployment, int nodes, Keyspace keyspace) {
+    private Stage(Set<Flaw> flaws, Deployment deployment, int nodes, Keyspace keyspace, int loops) {
         this.deployment = deployment;
         cluster = new SimulatedCluster(world, new RunningNodeFactory(), SimulationOptions.DEFAULT.withFlaws(flaws),
-                List.of(keyspace), List.of(), 1, Mending.HINTS, deployment);
+                List.of(keyspace), List.of(), loops, Mending.HINTS, deployment);
         cluster.start(nodes, 0);
         pass(3000);
         memberIds = IntStream.range(0, nodes).mapToObj(index -> node(index).memberId()).toList();
@@ -159,6 +165,18 @@ final class Stage implements AutoCloseable {
 
     void crash(int node, long millis) {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.CRASH, node, node, millis * MILLI, 0));
+    }
+
+    /** Delays the messages between all machines that there are now. */
+    void slowLinks(long millis) {
+        for (SimulatedMachine from : world.machines()) {
+            world.machines().forEach(to -> world.network().slow(from, to, millis * MILLI));
+        }
+    }
+
+    /** Starts one more node. */
+    void join() {
+        cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.JOIN, 0, 0, 0, 0));
     }
 
     SimulatedFileSystem copyDisk(int node) {

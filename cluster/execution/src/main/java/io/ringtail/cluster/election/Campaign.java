@@ -248,6 +248,7 @@ public final class Campaign {
         statuses.put(node.selfId, own);
         Routes routes = new Routes(node.shardCount());
         forEachClaim(shards, statuses.values(), routes::add);
+        node.primaries.look(shards, routes, own.reached(), at.loop.nanoTime());
         node.setRoutes(routes);
         if (node.leaderlessCount() == 0) {
             recheckMillis = 0;
@@ -348,7 +349,8 @@ public final class Campaign {
         boolean drains = shards.seat(shard.id) != null
                 && !shard.isOver(tenure.claim().term())
                 && !at.isPast(tenure.dueNanos())
-                && node.locks.heldCount(shards.firstSlot(shard), shards.slotsEach()) > 0;
+                && (node.locks.heldCount(shards.firstSlot(shard), shards.slotsEach()) > 0
+                        || shard.unledWrites.get() > 0);
         if (drains && !looksAtLocksSoon) {
             looksAtLocksSoon = true;
             at.loop.schedule(

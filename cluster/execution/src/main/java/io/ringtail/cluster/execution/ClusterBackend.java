@@ -76,7 +76,7 @@ final class ClusterBackend implements Backend {
 
     @Override
     public long primaryOf(ClientState client, Key key) {
-        return owners.placesOf(client).primary(key, true);
+        return owners.likelyPrimary(client, key);
     }
 
     @Override

@@ -83,6 +83,7 @@ final class ClusterCommit implements Commit {
         } else if (blind.needLeader(overlay.changes())) {
             blind.commit(overlay);
         } else {
+            owners.checkPrimaries(context.client());
             records.commit(overlay);
         }
     }

@@ -69,7 +69,7 @@ public final class Fetcher {
         client.locks.reset(client.isLed() ? local.shards().of(keys[0]) : null);
         boolean hasLock = slot < 0 || lock(client, slot);
         if (hasLock) {
-            client.locks.beginTerm(local.shards());
+            client.locks.beginTerm(local);
         }
         // A leader that trusts its store reads each key when the job comes to it.
         if (hasLock && client.trace() == null && areCurrent(client, keys, count)) {
@@ -220,7 +220,7 @@ public final class Fetcher {
     }
 
     private boolean askLocked(ClientState client) {
-        client.locks.beginTerm(local.shards());
+        client.locks.beginTerm(local);
         return client.locks.isLacking() || fetches.ask(client);
     }
 
@@ -324,6 +324,7 @@ public final class Fetcher {
         if (slot >= 0 && (client.locks.passesAtOnce() || writes == null || writes.isDone())) {
             if (writes != null && releasedEarly.peekLast() != writes) {
                 releasedEarly.add(writes);
+                client.locks.primary.keepLeadFor(writes);
             }
             // The next command of the slot finds in this node's store what this one has written.
             locks.release(slot);
@@ -347,6 +348,7 @@ public final class Fetcher {
         }
         client.unplace();
         client.locks.reset(null);
+        client.locks.primary.want(null);
         of.clear();
     }
 

@@ -1,7 +1,7 @@
 package io.ringtail.cluster.fetch;
 
+import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
-import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +29,8 @@ public final class HeldLocks {
      */
     public record Led(int slot, Shard shard, long term, long currentBase) {}
 
+    public final PrimaryLock primary = new PrimaryLock();
+
     private List<Led> passed = List.of();
     private int slot = -1;
     private @Nullable Shard shard;
@@ -53,12 +55,15 @@ public final class HeldLocks {
     }
 
     /** All locks have come. They are worth nothing unless this node leads the slot now. */
-    void beginTerm(Shards shards) {
+    void beginTerm(LocalShards local) {
         if (shard != null) {
             term = shard.term();
-            currentBase =
-                    slot >= 0 && shards.stamp(shard.id, slot) instanceof SlotStamp stamp ? stamp.currentBase(term) : 0;
+            currentBase = slot >= 0 && local.shards().stamp(shard.id, slot) instanceof SlotStamp stamp
+                    ? stamp.currentBase(term)
+                    : 0;
             isLacking = term == 0;
+        } else if (!primary.begin(local)) {
+            isLacking = true;
         }
     }
 

@@ -11,8 +11,18 @@ public interface LockGrant {
      * The lock of a slot.
      *
      * @param shard that the lender has to lead; null for a command that needs no leader
+     * @param primaryOf the shard whose primary the lender has to be; null if that does not matter
      */
-    record Request(int slot, @Nullable Shard shard) {}
+    record Request(
+            int slot, @Nullable Shard shard, @Nullable Shard primaryOf) {
+        public Request(int slot, @Nullable Shard shard) {
+            this(slot, shard, null);
+        }
+
+        public static Request of(int slot, @Nullable Shard shard, boolean isLed) {
+            return isLed ? new Request(slot, shard) : new Request(slot, null, shard);
+        }
+    }
 
     /** The term in which a request was granted. */
     long term(int request);

@@ -43,6 +43,8 @@ public final class LockGrants {
             granted.put(request, new Granted(grant, i));
             if (request.shard() != null) {
                 terms.merge(request.shard(), grant.term(i), Math::min);
+            } else if (request.primaryOf() != null && grant.term(i) != 0) {
+                terms.merge(request.primaryOf(), grant.term(i), Math::min);
             }
         }
     }

@@ -10,7 +10,9 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.shard.Claim;
 import io.ringtail.cluster.shard.LocalShards;
+import io.ringtail.cluster.shard.PrimaryChanges;
 import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.view.Pause;
@@ -124,6 +126,38 @@ public final class SlotOwners {
         return new ClientPlaces(client).firstInReach(key, client.findings().has(Finding.NEEDS_REPLICA));
     }
 
+    /** The replica that is the primary of a key, or a guess while that changes. Throws as {@link #primary} does. */
+    public long likelyPrimary(ClientState client, Key key) {
+        ClientPlaces places = new ClientPlaces(client);
+        long primary = places.primary(key, true);
+        return primary == Places.NOBODY ? places.firstInReach(key, true) : primary;
+    }
+
+    /** The primary of a key before a move that has just ended; otherwise {@link Places#NOBODY}. */
+    public long formerPrimary(ClientState client, Key key) {
+        return new ClientPlaces(client).formerPrimary(key, client.findings().has(Finding.NEEDS_REPLICA));
+    }
+
+    /** Says that the job which is being placed here takes the lock of a key as its primary. */
+    public void actAsPrimary(ClientState client, Key key) {
+        client.locks.primary.want(local.shards().of(key));
+    }
+
+    /** Restarts a job without a leader before it commits, if it has kept a lock for so long that the lead has moved. */
+    public void checkPrimaries(ClientState client) {
+        HeldLocks locks = client.locks;
+        if (!locks.hasAny() || !locks.primary.commits()) {
+            return;
+        }
+        if (locks.borrowed() instanceof LockGrants borrowed && borrowed.isOver()) {
+            peers.leaders().at.askForPromisedTerms(borrowed.shardsOfEndedTerms());
+            throw Pause.LATER.restart();
+        }
+        if (locks.primary.isOver(local)) {
+            throw Pause.LATER.restart();
+        }
+    }
+
     /** Throws if a client's write of a key would be refused now. */
     public void checkWritable(ClientState client, Key key) {
         peers.quorums().checkWritable(key, client.writeLevel());
@@ -224,26 +258,72 @@ public final class SlotOwners {
         /** While all is well, jobs of all levels meet at the leader's lock. */
         @Override
         public long primary(Key key, boolean needsReplica) {
-            boolean mayFollow =
-                    local.isActive() && !peers.ringView().ring().datacenters().areSeveral();
-            long leader = mayFollow ? leader(local.shards().of(key)) : NOBODY;
-            return leader == NOBODY ? firstInReach(key, needsReplica) : leader;
+            if (!local.isActive()) {
+                return firstInReach(key, needsReplica);
+            }
+            Shard shard = local.shards().of(key);
+            long leader = PrimaryChanges.followsLeaders(peers.ringView().ring()) ? leader(shard) : NOBODY;
+            if (leader != NOBODY) {
+                return leader;
+            }
+            return local.holdsBackUnled(shard, peers.loop().nanoTime()) ? NOBODY : firstInReach(key, needsReplica);
         }
 
-        /** The first member of the key's preference list that can be reached. */
+        /** Unless the primary changes, a job has come here because its sender reaches no better node. */
+        @Override
+        public Admission admission(Key key, boolean needsReplica) {
+            Shards shards = local.shards();
+            Shards.Seat seat = shards.seat(key);
+            if (local.holdsBackUnled(seat.shard(), client.locks.primary.arrivalNanos())) {
+                return Admission.HAND_BACK;
+            }
+            if (!local.isActive() || PrimaryChanges.followsLeaders(shards.ring)) {
+                return Admission.RUN;
+            }
+            long first = firstOn(shards.ring, key, needsReplica);
+            long former = formerPrimary(key, needsReplica);
+            if (first == SELF || first == NOBODY) {
+                return former == SELF || former == NOBODY ? Admission.RUN : Admission.BORROW;
+            }
+            if (former != NOBODY) {
+                return Admission.HAND_BACK;
+            }
+            // The sender may know that the move has ended.
+            return seat.replicas().isJoint() ? Admission.BORROW : Admission.RUN;
+        }
+
+        long formerPrimary(Key key, boolean needsReplica) {
+            Ring former = local.primaries.formerRing(
+                    local.shards().of(key), peers.loop().nanoTime());
+            return former == null || !local.isActive() || former.topology().indexOf(peers.selfId()) < 0
+                    ? NOBODY
+                    : firstOn(former, key, needsReplica);
+        }
+
+        /** {@link #firstOn} the present ring. Throws if there is none. */
         long firstInReach(Key key, boolean needsReplica) {
             Ring ring = peers.ringView().ring();
+            long first = firstOn(ring, key, needsReplica);
+            if (first != NOBODY) {
+                return first;
+            }
+            Keyspace keyspace = keyspace(ring, key);
+            if (staysLocal(ring, keyspace)) {
+                throw new QuorumException("NOREPLICAS none of the key's replicas in data center '"
+                        + ring.datacenters().name(ring.datacenterOf(peers.selfId()))
+                        + "' can be reached, if it has any");
+            }
+            int listed = candidateCount(keyspace, ring.replicas(keyspace, key.token()), needsReplica);
+            throw new QuorumException("NOREPLICAS none of the key's " + listed + " replicas can be reached");
+        }
+
+        /** The first member of the key's preference list that can be reached, or {@link #NOBODY}. */
+        private long firstOn(Ring ring, Key key, boolean needsReplica) {
             Keyspace keyspace = keyspace(ring, key);
             ReplicaSet replicas = ring.replicas(keyspace, key.token());
             int[] preference = replicas.preference();
-            // A node that stands in does not hold what it writes, and could not tell which of its own writes it has
-            // seen.
-            boolean mayStandIn = keyspace.sloppy() && !keyspace.keepsSiblings() && !needsReplica;
-            int listed = mayStandIn ? preference.length : replicas.count();
-            ConsistencyLevel level = Objects.requireNonNullElse(client.writeLevel(), keyspace.writeLevel());
-            // What need not wait for another data center is not carried out there.
-            boolean stays = level.scope() == ConsistencyLevel.Scope.LOCAL
-                    && ring.datacenters().areSeveral();
+            int listed = candidateCount(keyspace, replicas, needsReplica);
+            boolean stays = staysLocal(ring, keyspace);
             int here = stays ? ring.datacenterOf(peers.selfId()) : 0;
             for (int i = 0; i < listed; i++) {
                 if (stays && ring.datacenters().of(preference[i]) != here) {
@@ -257,11 +337,20 @@ public final class SlotOwners {
                     return memberId;
                 }
             }
-            throw new QuorumException(
-                    stays
-                            ? "NOREPLICAS none of the key's replicas in data center '"
-                                    + ring.datacenters().name(here) + "' can be reached, if it has any"
-                            : "NOREPLICAS none of the key's " + listed + " replicas can be reached");
+            return NOBODY;
+        }
+
+        /** A node that stands in does not hold what it writes, and could not tell which of its writes it has seen. */
+        private static int candidateCount(Keyspace keyspace, ReplicaSet replicas, boolean needsReplica) {
+            boolean mayStandIn = keyspace.sloppy() && !keyspace.keepsSiblings() && !needsReplica;
+            return mayStandIn ? replicas.preference().length : replicas.count();
+        }
+
+        /** What need not wait for another data center is not carried out there. */
+        private boolean staysLocal(Ring ring, Keyspace keyspace) {
+            ConsistencyLevel level = Objects.requireNonNullElse(client.writeLevel(), keyspace.writeLevel());
+            return level.scope() == ConsistencyLevel.Scope.LOCAL
+                    && ring.datacenters().areSeveral();
         }
     }
 }

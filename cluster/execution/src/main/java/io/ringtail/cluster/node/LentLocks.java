@@ -99,8 +99,9 @@ final class LentLocks {
         Borrowed grant = new Borrowed(memberId, requests.size(), told);
         MessageWriter out = grant.begin(waits ? WAIT : TRY);
         for (LockGrant.Request request : requests) {
-            Shard shard = request.shard();
-            out.writeVarint(request.slot()).writeBoolean(shard != null).writeLong(shard == null ? 0 : shard.id);
+            boolean isLed = request.shard() != null;
+            Shard shard = isLed ? request.shard() : request.primaryOf();
+            out.writeVarint(request.slot()).writeBoolean(isLed).writeLong(shard == null ? 0 : shard.id);
         }
         grant.isSent = links.calls().version(memberId) >= ProtocolVersion.MESSAGES
                 && links.calls().send(memberId, out, timeoutMillis, grant);
@@ -196,7 +197,7 @@ final class LentLocks {
             boolean isLed = in.readBoolean();
             Shard shard = local.shards().of(in.readLong());
             isSound &= (!isLed || shard != null) && (requests.isEmpty() || requests.getLast().slot() <= slot);
-            requests.add(new LockGrant.Request(slot, isLed ? shard : null));
+            requests.add(LockGrant.Request.of(slot, shard, isLed));
         }
         Lent lent = new Lent(requests, operation == WAIT, (grant, isGranted) -> {
             List<DataLoop> earlier = grant.isLed() ? List.of() : node.dataLoops();
@@ -234,6 +235,7 @@ final class LentLocks {
         private final List<Request> requests;
         private final boolean waits;
         private final BiConsumer<Lent, Boolean> told;
+        private final long askedNanos;
 
         /** So many requests, from the first on, have their locks. */
         private int taken;
@@ -245,6 +247,7 @@ final class LentLocks {
             super(requests.size());
             this.requests = requests;
             this.waits = waits;
+            this.askedNanos = isLed() ? 0 : links.loop().nanoTime();
             this.told = told;
         }
 
@@ -272,9 +275,7 @@ final class LentLocks {
                 }
             }
             for (int i = 0; i < terms.length; i++) {
-                Shard shard = requests.get(i).shard();
-                terms[i] = shard == null ? 0 : shard.term();
-                if (shard != null && terms[i] == 0) {
+                if (!takeTerm(i)) {
                     end(Outcome.UNUSED);
                     return;
                 }
@@ -284,6 +285,17 @@ final class LentLocks {
             }
             isTold = true;
             told.accept(this, true);
+        }
+
+        /** Returns false if the lock of a request is worth nothing. */
+        private boolean takeTerm(int request) {
+            if (requests.get(request).primaryOf() instanceof Shard shard) {
+                terms[request] = local.termAsPrimary(shard);
+                return !local.holdsBackUnled(shard, askedNanos);
+            }
+            Shard shard = requests.get(request).shard();
+            terms[request] = shard == null ? 0 : shard.term();
+            return shard == null || terms[request] != 0;
         }
 
         private @Nullable SlotStamp stampOf(int request) {

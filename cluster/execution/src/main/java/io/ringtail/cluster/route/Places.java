@@ -27,6 +27,19 @@ public interface Places {
     /** May return {@link #NOBODY}. Throws if too few replicas can be reached for an election. */
     long leader(Key key);
 
-    /** The member that has the key's lock for jobs without a leader. Throws if none can be reached. */
+    /**
+     * The member that has the key's lock for jobs without a leader; {@link #NOBODY} while that changes. Throws if none
+     * can be reached.
+     */
     long primary(Key key, boolean needsReplica);
+
+    /** What this node does with a job that was sent to it as the primary of a key. */
+    Admission admission(Key key, boolean needsReplica);
+
+    enum Admission {
+        RUN,
+        /** Another member may act as the primary too, so the job needs that member's lock. */
+        BORROW,
+        HAND_BACK
+    }
 }

@@ -79,16 +79,21 @@ public final class Router {
             return Route.QUORUM_READ;
         }
         boolean borrows = traits.contains(UNDECLARED_KEYS) || (traits.contains(SCRIPT) && !haveOneSlot(keys));
-        if (borrows && isQueued) {
-            return new Route.UnderLocks(false);
-        }
         int leading = borrows ? 0 : leadingKey(keys, traits, siblings);
         if (leading == NONE) {
             return Route.IN_PARTS;
         }
         Key key = keys.get(leading);
-        long primary = isQueued ? Places.SELF : places.primary(key, traits.contains(NEEDS_REPLICA));
-        return new Route.AtOwner(primary, leading, key.slot(), false);
+        boolean needsReplica = traits.contains(NEEDS_REPLICA);
+        if (!isQueued) {
+            return new Route.AtOwner(places.primary(key, needsReplica), leading, key.slot(), false);
+        }
+        return switch (places.admission(key, needsReplica)) {
+            case RUN ->
+                borrows ? new Route.UnderLocks(false) : new Route.AtOwner(Places.SELF, leading, key.slot(), false);
+            case BORROW -> new Route.UnderLocks(false);
+            case HAND_BACK -> Route.NO_LEADER;
+        };
     }
 
     /** The key whose lock is enough for the job; {@link #NONE} if it needs several. */

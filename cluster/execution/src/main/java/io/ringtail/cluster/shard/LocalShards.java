@@ -32,6 +32,7 @@ public final class LocalShards {
     public final UnfitMembers unfit = new UnfitMembers();
     public final UnappliedKeys unapplied;
     public final Stamps stamps;
+    public final PrimaryChanges primaries;
     public final AtomicLong proposalIds;
 
     private final Runnable changed;
@@ -67,6 +68,7 @@ public final class LocalShards {
         this.options = options;
         this.changed = changed;
         proposalIds = new AtomicLong(randomId);
+        primaries = new PrimaryChanges(selfId, options);
         unapplied = new UnappliedKeys(options.readTimeoutMillis());
         stamps = new Stamps(store, ringView, proposalIds, options.flaws());
     }
@@ -79,6 +81,17 @@ public final class LocalShards {
     /** Whether a read or a write of a key at a level goes through its leader. */
     public boolean isLed(Key key, @Nullable ConsistencyLevel level, boolean writes) {
         return isActive && shards().isStrict(key, level, writes);
+    }
+
+    /** See {@link PrimaryChanges#holdsBack}. */
+    public boolean holdsBackUnled(Shard shard, long askedNanos) {
+        Ring ring = ringView.ring();
+        return isActive && !ring.hasOnly(selfId) && primaries.holdsBack(ring, shard, askedNanos);
+    }
+
+    /** The term that makes this node the primary of a shard; 0 if none does. */
+    public long termAsPrimary(Shard shard) {
+        return PrimaryChanges.followsLeaders(ringView.ring()) ? shard.term() : 0;
     }
 
     public void setActive(boolean isSo) {

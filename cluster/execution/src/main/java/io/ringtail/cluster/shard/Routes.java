@@ -13,6 +13,10 @@ public final class Routes {
         byNumber = new Claim[shardCount];
     }
 
+    int shardCount() {
+        return byNumber.length;
+    }
+
     public void add(Shard shard, Claim claim) {
         if (claim.term() >= shard.established) {
             byNumber[shard.number] = claim;

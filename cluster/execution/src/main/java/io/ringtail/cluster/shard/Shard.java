@@ -1,6 +1,7 @@
 package io.ringtail.cluster.shard;
 
 import io.ringtail.engine.record.HashSlot;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -13,6 +14,9 @@ public final class Shard {
 
     /** The same on all nodes: a hash of the first keyspace's prefix, then the partition. */
     public final long id;
+
+    /** Counts the commits of this node as a primary whose locks are free, and which still wait for replicas. */
+    public final AtomicInteger unledWrites = new AtomicInteger();
 
     /** Counts this node's shards from 0. */
     final int number;

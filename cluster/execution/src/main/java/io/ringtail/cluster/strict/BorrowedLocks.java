@@ -59,7 +59,7 @@ public final class BorrowedLocks implements KeyGuard {
     }
 
     private LockGrant.Request request(boolean isLed, Key key) {
-        return new LockGrant.Request(key.slot(), isLed ? local.shards().of(key) : null);
+        return LockGrant.Request.of(key.slot(), local.shards().of(key), isLed);
     }
 
     /** Whether the command has the lock of a key. If not, the lock is noted as missing. */
@@ -133,7 +133,12 @@ public final class BorrowedLocks implements KeyGuard {
         for (Key key : keys) {
             LockGrant.Request request = request(client.isLed(), key);
             if (requested.add(request)) {
-                requestsTo(byLender, owners.place(client, key)).add(request);
+                long lender = owners.place(client, key);
+                requestsTo(byLender, lender).add(request);
+                long former = client.isLed() ? Places.NOBODY : owners.formerPrimary(client, key);
+                if (former != Places.NOBODY && former != lender) {
+                    requestsTo(byLender, former).add(request);
+                }
             }
         }
         if (allSlots) {

@@ -51,6 +51,11 @@ class RouterTest {
         public long primary(Key key, boolean needsReplica) {
             return needsReplica ? 9 : 8;
         }
+
+        @Override
+        public Admission admission(Key key, boolean needsReplica) {
+            return is(key, "Gone") ? Admission.HAND_BACK : is(key, "Come") ? Admission.BORROW : Admission.RUN;
+        }
     }
 
     private static List<String> words(@Nullable String text) {
@@ -118,6 +123,8 @@ class RouterTest {
         sloppy                  |                           | unled at 8 by key 0
         sloppy                  | NEEDS_REPLICA             | unled at 9 by key 0
         sloppy                  | QUEUED                    | unled here by key 0
+        sloppyGone              | QUEUED                    | no leader
+        sloppyCome              | QUEUED                    | locks of primaries
         sloppy                  | NEEDS_PARTS               | in parts
         readsOne                | READ                      | unled at 8 by key 0
         sloppy1 sloppy2         | KEYWISE                   | quorum read

@@ -240,8 +240,13 @@ final class JobPlacement {
             case Route.QuorumRead _ -> fetch(job, -1, false);
             case Route.UnderLocks(boolean isLed) -> borrowLocks(job, isLed);
             case Route.InParts _ -> inParts(job, followers);
-            case Route.AtOwner(long memberId, int _, int slot, boolean isLed)
-            when isQueued && memberId == Places.SELF -> fetch(job, slot, isLed);
+            case Route.AtOwner(long memberId, int keyIndex, int slot, boolean isLed)
+            when isQueued && memberId == Places.SELF -> {
+                if (!isLed) {
+                    execution.owners().actAsPrimary(client, plan.get(keyIndex));
+                }
+                yield fetch(job, slot, isLed);
+            }
             case Route.AtOwner _, Route.NoLeader _ -> isQueued ? HandedBack.MOVED : leaveFor(job, route);
         };
     }

@@ -97,6 +97,10 @@ public final class JobBatch {
         return holds == 0 ? answerAhead : null;
     }
 
+    public long arrivalNanos() {
+        return arrivalNanos;
+    }
+
     public void arrived(long nowNanos) {
         arrivalNanos = nowNanos;
     }

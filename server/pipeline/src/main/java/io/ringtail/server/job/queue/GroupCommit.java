@@ -242,6 +242,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         job.runsAt(this);
         client.reply.moveTo(0, false);
         client.runs(job.findings());
+        client.locks.primary.arrived(batch.arrivalNanos());
         client.readLevel(batch.client.readLevel());
         client.writeLevel(batch.client.writeLevel());
         client.trace(batch.client.trace());
