@@ -241,6 +241,11 @@ public final class Quorums {
         outboxes.beginTurn();
     }
 
+    /** Hedges for another kind of request, which takes its own time. */
+    public Hedges newHedges(Loop loop) {
+        return new Hedges(loop, new PeerLatency(), outboxes);
+    }
+
     /** What is under way for clients may occupy. */
     public MemoryBudget memory() {
         return memory;
@@ -373,6 +378,11 @@ public final class Quorums {
     /** Reads that were to be answered so, and were repeated. */
     public long readsDoubted() {
         return confirmations.doubted;
+    }
+
+    /** Counts a forwarded read for {@link #readsHedged}. */
+    public void countHedge() {
+        reads.sender.countHedge();
     }
 
     public long readsHedged() {

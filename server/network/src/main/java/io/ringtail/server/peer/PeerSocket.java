@@ -81,6 +81,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     /** Until then it may be dealing with large messages that were sent to it, and has time for nothing else. */
     private long busyUntilMillis;
     private boolean hadBacklog;
+    private boolean isStill;
     private long queuedBefore;
     private long appendedBefore;
 
@@ -183,14 +184,25 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         return links.pulseMillis() - heardMillis;
     }
 
-    /** Nothing was asked, so only so much of the silence until now counts. */
-    void excuseSilence(long countedMillis) {
-        heardMillis = links.pulseMillis() - countedMillis;
+    long heardMillis() {
+        return heardMillis;
     }
 
     /** Whether nothing has come that is not dealt with, and nothing waits for the end of the turn. */
     boolean isQuiet() {
         return reader.bufferedBytes() == 0 && !inTurn;
+    }
+
+    /** Whether the last {@link #tick} has left nothing to look after, and nothing has come or gone since. */
+    boolean isStill() {
+        return isStill;
+    }
+
+    private void stir() {
+        if (isStill) {
+            isStill = false;
+            progressMillis = links.pulseMillis();
+        }
     }
 
     long queuedBytes() {
@@ -222,6 +234,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     }
 
     private void read(ByteBuf in) {
+        stir();
         links.beginTurn();
         int bytes = in.readableBytes();
         PeerMetrics.Link established = counts;
@@ -301,6 +314,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         if (closing) {
             return false;
         }
+        stir();
         if (network.faults().dropsTo(peerId)) {
             lostOut = true;
             return true;
@@ -403,8 +417,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     // ---- the end
 
     /**
-     * Looks after a connection that is established: whether it still gets rid of its bytes. Called a few times a
-     * second.
+     * Looks after a connection that is established: whether it still gets rid of its bytes. Called at each pulse,
+     * unless it {@link #isStill}.
      */
     void tick() {
         checkPass();
@@ -431,6 +445,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             fail("it has not read for " + (links.pulseMillis() - progressMillis) + " ms while " + queued
                     + " bytes wait for it");
         }
+        isStill = queued == 0 && delayed.isEmpty() && !lostIn && !lostOut;
         hadBacklog = hasBacklog;
         queuedBefore = queued;
         appendedBefore = appended;

@@ -15,11 +15,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,6 +38,7 @@ final class PeerNode implements AutoCloseable {
         final LoopLinks links;
         final ConcurrentLinkedQueue<String> events = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<String> requests = new ConcurrentLinkedQueue<>();
+        final Map<String, ReplyPath> paths = new ConcurrentHashMap<>();
         final AtomicInteger answers = new AtomicInteger();
         volatile boolean answering = true;
         volatile UnaryOperator<String> answer = text -> text;
@@ -53,6 +57,7 @@ final class PeerNode implements AutoCloseable {
             }
             String text = new String(message, offset + 1, size - 1, StandardCharsets.UTF_8);
             if (text.length() < 100) {
+                paths.put(text, from);
                 requests.add(from.memberId() + ": " + text);
             }
             byte[] reply = message(3, answer.apply(text));
@@ -151,6 +156,10 @@ final class PeerNode implements AutoCloseable {
     }
 
     PeerNode(PeerOptions options, int loopCount, Sockets sockets) {
+        this(options, loopCount, sockets, _ -> {});
+    }
+
+    PeerNode(PeerOptions options, int loopCount, Sockets sockets, Consumer<PeerNetwork> beforeOpen) {
         this.id = options.nodeId();
         controlLoop = new ControlLoop(sockets, pool);
         AtomicInteger number = new AtomicInteger();
@@ -161,6 +170,7 @@ final class PeerNode implements AutoCloseable {
         for (int i = 0; i < loopCount; i++) {
             data.add(new Desk(network.addLoop((EventLoop) eventLoops.next())));
         }
+        beforeOpen.accept(network);
         try {
             port = network.open();
         } catch (IOException e) {

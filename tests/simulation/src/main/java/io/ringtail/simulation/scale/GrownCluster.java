@@ -31,13 +31,14 @@ import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 
 /**
- * A cluster with data whose nodes have joined one by one, and the clients that keep it busy. Each node has one loop.
+ * A cluster with data whose nodes have joined one by one, and the clients that keep it busy.
  * Confined to one thread.
  */
 public final class GrownCluster implements AutoCloseable {
     private static final TurnCosts COSTS = TurnCosts.OF_SERVER;
     private static final long CLIENT_TRIP_NANOS = 600_000;
     private static final long STEP_MILLIS = 100;
+    private static final long REST_MILLIS = 1100;
     private static final long PATIENCE_MILLIS = 600_000;
 
     /** The connection of this class's own questions. Those of clients have the numbers from 1 on. */
@@ -47,16 +48,27 @@ public final class GrownCluster implements AutoCloseable {
     private final NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD, NodeSizes.OF_SERVER);
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final long[] requests = new long[1 << Byte.SIZE];
+    private final int loops;
     private long unsentBatches;
     private long awaitedBatches;
 
     public GrownCluster() {
+        this(1);
+    }
+
+    /** @param loops of each node */
+    public GrownCluster(int loops) {
+        this.loops = loops;
         world.network().lose((_, _, type) -> {
             requests[type]++;
             return false;
         });
         join();
         clear();
+    }
+
+    SimulatedWorld world() {
+        return world;
     }
 
     public int size() {
@@ -72,6 +84,11 @@ public final class GrownCluster implements AutoCloseable {
         Reply ignored = ask(0, "FLUSHALL");
         ignored = ask(0, "SET", "first", "key");
         awaitCalm();
+    }
+
+    /** Lets the nodes forget how fast each other has answered under the last load. */
+    public void rest() {
+        world.runUntil(world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(REST_MILLIS));
     }
 
     public SimulatedNode node(int index) {
@@ -104,7 +121,7 @@ public final class GrownCluster implements AutoCloseable {
         SimulatedNode joining = factory.create(new NodeFactory.Setup(
                 world.addMachine(0, 0),
                 contacts,
-                1,
+                loops,
                 List.of(Keyspace.DEFAULT),
                 _ -> {},
                 Mending.HINTS_AND_REPAIR,

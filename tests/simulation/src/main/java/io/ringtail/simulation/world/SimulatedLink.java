@@ -1,6 +1,8 @@
 package io.ringtail.simulation.world;
 
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.transport.Pairing;
+import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
@@ -8,11 +10,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A connection from one loop to another: requests one way, their answers the other. Lasts until it breaks, which its
- * ends learn at different moments.
+ * A connection from one loop to another: requests one way, their answers the other, unless a
+ * {@linkplain Pairing paired} link carries them. Lasts until it breaks, which its ends learn at different moments.
  *
  * <p>Made by the {@link SimulatedTransport} that connects. Confined to the world's thread.
  */
@@ -37,12 +41,19 @@ final class SimulatedLink {
     private final Channel requests;
     private final Channel replies;
     private final ReplyPath replyPath = new LinkReplyPath();
+    private final Pings pings;
+    private long heardMillis;
+    /** The link whose answers this one has carried. */
+    private @Nullable SimulatedLink carried;
+
     private boolean broken;
     private boolean upAtInitiator = true;
     private boolean upAtAcceptor = true;
     private long silentSinceNanos = -1;
 
-    SimulatedLink(SimulatedNetwork network, SimulatedTransport initiator, SimulatedTransport acceptor) {
+    SimulatedLink(SimulatedNetwork network, SimulatedTransport initiator, SimulatedTransport acceptor, Pings pings) {
+        this.pings = pings;
+        this.heardMillis = network.pulseMillis();
         this.network = network;
         this.world = network.world();
         this.initiator = initiator;
@@ -75,14 +86,47 @@ final class SimulatedLink {
         return upAtInitiator;
     }
 
-    /** For how long the initiator has heard nothing. */
+    /** For how long the initiator has heard nothing. The time of a rest does not count. */
     long silentNanos() {
-        return silentSinceNanos < 0 ? 0 : world.nowNanos() - silentSinceNanos;
+        if (silentSinceNanos < 0) {
+            return 0;
+        }
+        long countedMillis = pings.silentMillis(network.pulseMillis(), heardMillis);
+        return Math.min(world.nowNanos() - silentSinceNanos, TimeUnit.MILLISECONDS.toNanos(countedMillis));
+    }
+
+    void pulse(int intervalMillis) {
+        long nowMillis = network.pulseMillis();
+        if (!pings.restsUndisturbed(nowMillis) && pings.pulse(nowMillis, heardMillis, intervalMillis)) {
+            network.sentPingOrPong(initiator.loop().machine());
+            if (!broken && silentSinceNanos < 0) {
+                network.sentPingOrPong(acceptor.loop().machine());
+                heardMillis = nowMillis;
+            }
+        }
+    }
+
+    /** The link that this one is paired with, as far as the acceptor knows. */
+    private @Nullable SimulatedLink partner() {
+        SimulatedLink back = acceptor.linkTo(initiator.memberId());
+        boolean areNamed = initiator.role() != Pings.Role.CONTROL
+                && initiator.versionWith(acceptor) >= ProtocolVersion.PAIRED_LINKS;
+        return upAtAcceptor && areNamed && back != null && back.acceptor == initiator ? back : null;
     }
 
     /** Queues a request; false when too much is queued. */
     boolean request(byte[] message, int offset, int size) {
+        pings.asks(network.pulseMillis());
         return requests.add(message, offset, size);
+    }
+
+    private boolean carry(SimulatedLink paired, byte[] answer, int offset, int size) {
+        if (requests.underWayBytes + requests.turn.size() + size > Pairing.CARRIED_BYTES_MAX) {
+            return false;
+        }
+        // A late answer on a link that has been replaced must not hide the new link.
+        carried = paired.broken ? carried : paired;
+        return requests.add(answer, offset, size);
     }
 
     /** Tells whether its ends can hear each other from now on. */
@@ -96,13 +140,22 @@ final class SimulatedLink {
             replies.release();
         } else if (silentSinceNanos < 0) {
             silentSinceNanos = world.nowNanos();
-            long since = silentSinceNanos;
-            world.after(network.patienceNanos(), () -> {
-                if (silentSinceNanos == since) {
-                    breakNow();
-                }
-            });
+            long patienceNanos = network.patienceNanos();
+            maybeGiveUpIn(patienceNanos, silentSinceNanos, patienceNanos);
         }
+    }
+
+    private void maybeGiveUpIn(long delayNanos, long sinceNanos, long patienceNanos) {
+        world.after(delayNanos, () -> {
+            if (broken || silentSinceNanos != sinceNanos) {
+                return;
+            }
+            if (silentNanos() >= patienceNanos || !initiator.loop().isAlive()) {
+                breakNow();
+            } else {
+                maybeGiveUpIn(TimeUnit.MILLISECONDS.toNanos(Pings.PULSE_MILLIS), sinceNanos, patienceNanos);
+            }
+        });
     }
 
     /** Loses what is on its way; each end learns of it a little later. */
@@ -118,6 +171,9 @@ final class SimulatedLink {
     private void downAtInitiator() {
         if (upAtInitiator) {
             upAtInitiator = false;
+            if (carried != null) {
+                carried.breakNow();
+            }
             initiator.linkDown(this);
         }
     }
@@ -203,6 +259,9 @@ final class SimulatedLink {
             if (world.costs() instanceof TurnCosts costs) {
                 to.loop().work(costs.socketNanos() + batch.ends.size() * costs.messageNanos());
             }
+            if (this == replies) {
+                heardMillis = network.pulseMillis();
+            }
             int start = 0;
             for (int end : batch.ends) {
                 if (this == requests) {
@@ -221,6 +280,13 @@ final class SimulatedLink {
         private void deliverRequest(byte[] bytes, int offset, int size) {
             if (!upAtAcceptor) {
                 return;
+            }
+            if (size > 0 && Pairing.carries(bytes[offset])) {
+                to.listener().reply(from.memberId(), bytes, offset, size);
+                return;
+            }
+            if (to.linkTo(from.memberId()) instanceof SimulatedLink back) {
+                back.pings.wasAsked(network.pulseMillis());
             }
             if (size > 0 && network.arrivesTwice(bytes[offset] & 0xFF)) {
                 byte[] copy = Arrays.copyOfRange(bytes, offset, offset + size);
@@ -247,7 +313,7 @@ final class SimulatedLink {
 
         @Override
         public boolean isPaired() {
-            return upAtAcceptor && version() >= ProtocolVersion.PAIRED_LINKS && acceptor.isLinkedTo(initiator);
+            return partner() != null;
         }
 
         @Override
@@ -257,7 +323,13 @@ final class SimulatedLink {
 
         @Override
         public void send(byte[] message, int offset, int size) {
-            if (upAtAcceptor && acceptor.loop().isAlive() && !replies.add(message, offset, size)) {
+            if (!upAtAcceptor || !acceptor.loop().isAlive()) {
+                return;
+            }
+            boolean isCarried = Pairing.carries(message[offset])
+                    && partner() instanceof SimulatedLink back
+                    && back.carry(SimulatedLink.this, message, offset, size);
+            if (!isCarried && !replies.add(message, offset, size)) {
                 // The asker does not read: what a server does with such a peer.
                 breakNow();
             }

@@ -1,6 +1,7 @@
 package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Job;
@@ -25,9 +26,7 @@ record ClusterDriver(
 
     @Override
     public JobState run(Job job, ReplyWriter reply) {
-        if (!job.isAnnounced()
-                && isReadOfBusySlot(job)
-                && placement.queueAt(job, LocalRuns.firstSlot(job), true) instanceof ForOwner leaving) {
+        if (belongsInGroup(job) && placement.queueAt(job, LocalRuns.firstSlot(job), true) instanceof ForOwner leaving) {
             local.announce(job);
             return leaving;
         }
@@ -38,9 +37,27 @@ record ClusterDriver(
         if (LocalRuns.mayWait(job)) {
             return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;
         }
-        return execution.mayBlock()
-                ? local.runHere(job, job.origin(), reply)
-                : placement.run(job, reply, Followers.NONE);
+        if (execution.mayBlock()) {
+            return local.runHere(job, job.origin(), reply);
+        }
+        JobState state = placement.run(job, reply, Followers.NONE);
+        if (state == Wait.BEHIND) {
+            routes.noteStall(job);
+        }
+        return state;
+    }
+
+    /** Whether a job that could run at once would only be overtaken by other jobs of its slot, or wait for them. */
+    private boolean belongsInGroup(Job job) {
+        if (!job.isAnnounced()) {
+            return isReadOfBusySlot(job) || routes.wouldStall(job);
+        }
+        if (execution.mayBlock() || job.client().isPlaced() || !job.isBriefRead()) {
+            return false;
+        }
+        return job.findings().has(Finding.OUTRUN)
+                ? JobRoutes.suitsGroup(job)
+                : job.findings().has(Finding.PROXIED) && isReadOfBusySlot(job);
     }
 
     private boolean isReadOfBusySlot(Job job) {

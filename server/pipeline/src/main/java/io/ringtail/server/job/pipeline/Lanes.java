@@ -7,6 +7,7 @@ import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.server.job.Destination;
+import io.ringtail.server.job.Destination.Way;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import java.util.ArrayDeque;
@@ -30,6 +31,9 @@ final class Lanes {
     private static final int BYTES_MAX = 1 << 20;
 
     private static final int BATCH_BYTES_MAX = 256 << 10;
+    /** So that the last of them may still have a reply of 8 KiB. */
+    private static final int READ_LANES_MAX = 128;
+
     private static final long RETRY_MILLIS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
@@ -56,8 +60,12 @@ final class Lanes {
     private final JobLoop loop;
     private final ClientState client;
     private final Listener listener;
+    private final ReadWindow window;
     private IntObjectHashMap<Lane> bySlot = new IntObjectHashMap<>(2);
+
     private int jobCount;
+    /** Of lanes that a forwarded read has opened. */
+    private int readLaneCount;
     /** Of jobs that may touch other slots than that of their lane. */
     private int wideCount;
 
@@ -67,6 +75,7 @@ final class Lanes {
         this.loop = loop;
         this.client = client;
         this.listener = listener;
+        window = new ReadWindow(loop.turns());
     }
 
     boolean isEmpty() {
@@ -78,9 +87,10 @@ final class Lanes {
         return bytes;
     }
 
-    /** The map never shrinks by itself. */
+    /** The map and the queue never shrink by themselves. */
     void trim() {
         if (bySlot.isEmpty()) {
+            window.trim();
             bySlot = new IntObjectHashMap<>(2);
         }
     }
@@ -94,7 +104,7 @@ final class Lanes {
         if (job.reach() == Footprint.Reach.NOTHING) {
             return Order.RUN;
         }
-        if (job.slotCount() == 0 || jobCount >= JOBS_MAX || bytes >= BYTES_MAX) {
+        if (job.slotCount() == 0 || jobCount >= JOBS_MAX || bytes >= BYTES_MAX || readLaneCount >= READ_LANES_MAX) {
             return Order.WAIT;
         }
         boolean hasLane = bySlot.containsKey(job.slot(0));
@@ -113,7 +123,8 @@ final class Lanes {
     void add(Job job, Destination to) {
         Lane lane = bySlot.get(to.slot());
         if (lane == null) {
-            lane = new Lane(to.slot());
+            lane = new Lane(to.slot(), to.way() != Way.IN_GROUP);
+            readLaneCount += lane.isOfRead ? 1 : 0;
             bySlot.put(to.slot(), lane);
             loop.owners().laneOpened(to.slot());
         }
@@ -126,13 +137,17 @@ final class Lanes {
     private static final class Entry {
         final Job job;
         final boolean isWide;
+        final boolean isForeignRead;
+        final int number;
         /** Null if the job's route may be out of date. */
         @Nullable
         Destination routed;
 
-        Entry(Job job, boolean isWide) {
+        Entry(Job job, Destination to, int number) {
+            this.isForeignRead = to.way() != Way.IN_GROUP;
+            this.number = number;
             this.job = job;
-            this.isWide = isWide;
+            this.isWide = to.isWide();
         }
     }
 
@@ -145,6 +160,7 @@ final class Lanes {
     private final class Lane {
 
         final int slot;
+        final boolean isOfRead;
         private final ArrayDeque<Entry> entries = new ArrayDeque<>(2);
         private final Runnable send = this::send;
         /** Whether the jobs go at the end of this turn, so that their routes are fresh. */
@@ -152,7 +168,8 @@ final class Lanes {
         /** Until when the jobs wait for an owner that takes them; 0 before they have had to. */
         private long dueNanos;
 
-        Lane(int slot) {
+        Lane(int slot, boolean isOfRead) {
+            this.isOfRead = isOfRead;
             this.slot = slot;
         }
 
@@ -161,7 +178,7 @@ final class Lanes {
                 isGathering = true;
                 loop.turns().beforeTurnEnds(send);
             }
-            Entry entry = new Entry(job, to.isWide());
+            Entry entry = new Entry(job, to, window.add(job));
             entry.routed = isGathering ? to : null;
             entries.add(entry);
         }
@@ -191,6 +208,9 @@ final class Lanes {
                 goOn();
             } else if (!listener.takesReplies()) {
                 sendLater();
+            } else if (entries.element().isForeignRead && !window.admits(entries.element().number)) {
+                entries.forEach(entry -> entry.routed = null);
+                window.await(entries.element().number, 0, send);
             } else {
                 Destination to = destination(entries.element());
                 if (to == null) {
@@ -215,11 +235,14 @@ final class Lanes {
             List<Job> jobs = new ArrayList<>(Math.min(entries.size(), jobsMax));
             long batchBytes = 0;
             boolean takesMore = true;
+            Way way = to.way();
             for (Entry entry : entries) {
                 takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX;
                 if (takesMore && !jobs.isEmpty()) {
                     Destination its = destination(entry);
-                    takesMore = its != null && its.memberId() == to.memberId() && its.slot() == to.slot();
+                    Way shared = its == null ? null : its.wayInBatch(to, way);
+                    takesMore = shared != null;
+                    way = shared == null ? way : shared;
                 }
                 entry.routed = null;
                 if (takesMore) {
@@ -229,7 +252,26 @@ final class Lanes {
             }
             JobBatch.Client of =
                     new JobBatch.Client(client.readLevel(), client.writeLevel(), client.acceptances(), client.trace());
-            loop.owners().send(new JobBatch(to.slot(), of, jobs, this::ended), to, client);
+            if (way == Way.IN_GROUP) {
+                loop.owners().send(new JobBatch(to.slot(), of, jobs, this::ended), to, client);
+                return;
+            }
+            int shareBytes = window.shareBytes(entries.element().number);
+            loop.owners()
+                    .sendReads(
+                            new JobBatch(to.slot(), of, jobs, reads -> ended(reads, shareBytes)),
+                            to,
+                            client,
+                            shareBytes);
+        }
+
+        /** Only the oldest read runs here instead, where nothing bounds its reply. */
+        private void ended(JobBatch reads, int shareBytes) {
+            if (reads.answeredCount() > 0 || shareBytes == JobBatch.REPLY_BYTES_MAX) {
+                ended(reads);
+            } else {
+                window.await(entries.element().number, shareBytes, send);
+            }
         }
 
         private void ended(JobBatch batch) {
@@ -293,11 +335,13 @@ final class Lanes {
             wideCount -= first.isWide ? 1 : 0;
             bytes -= first.job.bytes();
             listener.answered(first.job);
+            window.answered(first.job);
         }
 
         private void goOn() {
             if (entries.isEmpty()) {
                 bySlot.remove(slot);
+                readLaneCount -= isOfRead ? 1 : 0;
                 loop.owners().laneClosed(slot);
             } else {
                 loop.turns().beforeTurnEnds(send);

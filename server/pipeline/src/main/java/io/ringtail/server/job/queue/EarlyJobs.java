@@ -49,7 +49,7 @@ final class EarlyJobs {
         }
     }
 
-    /** A version is 0 until the first link. Once all members were linked, a missing quorum is no matter of the start. */
+    /** A version is 0 until the first link. A quorum that is lost after all first links holds no job back. */
     private boolean isStarting(long senderId) {
         ClusterNode node = links.node();
         boolean mayLackLinks = node.ring().topology().members().stream()

@@ -5,6 +5,7 @@ import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.AnswerAhead;
@@ -28,6 +29,7 @@ import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.session.Caller;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,8 @@ public final class ForwardedJobs {
     private final Services services;
     private final DataLoop links;
     private final Dispatcher dispatcher;
+    private final ObjIntConsumer<JobBatch> reads;
+    private final Acceptances noWrites = new Acceptances();
     private final EarlyJobs early;
     private final MessageWriter out = new MessageWriter();
     private Caller lastCaller = Caller.elsewhere("node", null, 0, 2);
@@ -52,7 +56,14 @@ public final class ForwardedJobs {
     /** A job, and the error that it gets in place of a run; null if it can run. */
     private record Received(Job job, @Nullable String refusal) {}
 
-    public ForwardedJobs(Services services, DataLoop links, Dispatcher dispatcher, LoopQueue queues) {
+    /** @param reads runs a batch of reads without locks, and is told how large their replies may be */
+    public ForwardedJobs(
+            Services services,
+            DataLoop links,
+            Dispatcher dispatcher,
+            LoopQueue queues,
+            ObjIntConsumer<JobBatch> reads) {
+        this.reads = reads;
         this.services = services;
         this.links = links;
         this.dispatcher = dispatcher;
@@ -63,16 +74,15 @@ public final class ForwardedJobs {
 
     /** The requests stay in this copy of the message. */
     private static MessageReader own(MessageReader in) {
-        byte[] body = new byte[in.remaining()];
-        System.arraycopy(in.array(), in.skip(body.length), body, 0, body.length);
+        byte[] body = JobMessages.rest(in);
         return new MessageReader().wrap(body, 0, body.length);
     }
 
     private void jobs(ReplyPath from, long id, MessageReader in) {
-        Acceptances acceptances = links.acceptances(from.memberId(), in.readLong());
+        long clientName = in.readLong();
         int slot = in.readVarint(HashSlot.COUNT - 1);
-        JobBatch.Client client =
-                new JobBatch.Client(JobMessages.readLevel(in), JobMessages.readLevel(in), acceptances, null);
+        ConsistencyLevel readLevel = JobMessages.readLevel(in);
+        ConsistencyLevel writeLevel = JobMessages.readLevel(in);
         int count = in.readVarint(JobBatch.JOBS_MAX);
         if (count == 0) {
             throw new MalformedMessageException("a batch without jobs");
@@ -87,7 +97,20 @@ public final class ForwardedJobs {
                 jobs.add(received.job);
             }
         }
+        if (in.remaining() > 0 && from.version() >= ProtocolVersion.FORWARDED_READS) {
+            int replyBytesMax = in.readVarint(JobBatch.REPLY_BYTES_MAX);
+            in.finish();
+            JobBatch made =
+                    new JobBatch(slot, new JobBatch.Client(readLevel, writeLevel, noWrites, null), jobs, batch -> {
+                        jobCount -= jobs.size();
+                        answerJobs(from, id, batch, count);
+                    });
+            runReads(made, refusal, replyBytesMax);
+            return;
+        }
         in.finish();
+        Acceptances acceptances = links.acceptances(from.memberId(), clientName);
+        JobBatch.Client client = new JobBatch.Client(readLevel, writeLevel, acceptances, null);
         AnswerAhead ahead = new AnswerAhead(
                 from,
                 acceptances,
@@ -97,13 +120,32 @@ public final class ForwardedJobs {
                         new JobReplies.Summary(count, true, JobBatch.Rest.NONE)));
         JobBatch made = new JobBatch(slot, client, jobs, batch -> {
             jobCount -= jobs.size();
+            if (!batch.jobs.getFirst().isRead()) {
+                dispatcher.busySlots().written(slot, links.execution().view().nowMillis());
+            }
+            dispatcher.busySlots().closed(slot);
             ahead.end(() -> answerJobs(from, id, batch, count));
         });
+        dispatcher.busySlots().opened(slot);
         if (jobs.size() == count) {
             made.answerAhead(ahead);
         }
         if (admit(made, refusal)) {
             early.add(from.memberId(), made);
+        }
+    }
+
+    private void runReads(JobBatch batch, @Nullable String refusal, int replyBytesMax) {
+        for (int i = 0; refusal == null && i < batch.jobs.size(); i++) {
+            if (!batch.jobs.get(i).isBriefRead()) {
+                throw new MalformedMessageException(batch.jobs.get(i).command().fullName() + " among forwarded reads");
+            }
+        }
+        if (jobCount >= JOBS_MAX) {
+            jobCount += batch.jobs.size();
+            batch.handBack(JobBatch.Rest.MOVED);
+        } else if (admit(batch, refusal)) {
+            reads.accept(batch, replyBytesMax);
         }
     }
 
@@ -126,20 +168,20 @@ public final class ForwardedJobs {
     private Received read(int protocolVersion, int database, MessageReader in) {
         JobMessages.Sent sent = JobMessages.read(in);
         CommandTable table = services.table();
-        Caller caller = caller(protocolVersion, database, sent.user());
+        Caller caller = caller(protocolVersion, database, sent.user(), sent.noTouch());
         Command command = null;
         for (Request request : sent.requests()) {
             command = table.resolve(request);
             String error = refusal(command, request, sent.isTransaction());
             if (error != null) {
-                return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, null), error);
+                return new Received(Job.of(Origin.MEMBER, caller, table.require(Job.EXEC), Job.EXEC, null), error);
             }
         }
         if (sent.isTransaction() || command == null) {
             QueuedTransaction queued = QueuedTransaction.of(table, sent.requests(), sent.watched());
-            return new Received(Job.of(Origin.CLIENT, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
+            return new Received(Job.of(Origin.MEMBER, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
         }
-        Job job = Job.of(Origin.CLIENT, caller, command, sent.requests().getFirst(), null);
+        Job job = Job.of(Origin.MEMBER, caller, command, sent.requests().getFirst(), null);
         if (job.isRead() && !sent.isBriefRead()) {
             job.findings().lockReads();
             job.findings().note(Finding.NEEDS_REPLICA);
@@ -171,16 +213,20 @@ public final class ForwardedJobs {
         return command.has(CommandFlag.SCRIPT) || (usesData && KeyPositions.hasKeys(command));
     }
 
-    private Caller caller(int protocolVersion, int database, JobMessages.@Nullable User user) {
+    private Caller caller(int protocolVersion, int database, JobMessages.@Nullable User user, boolean noTouch) {
         if (user != null) {
-            return Caller.elsewhere(
+            Caller restricted = Caller.elsewhere(
                     "node",
                     services.security().forwardedUser(user.name(), user.permissions()),
                     database,
                     protocolVersion);
+            return noTouch ? restricted.withoutTouch() : restricted;
         }
-        if (lastCaller.database() != database || lastCaller.protocolVersion() != protocolVersion) {
-            lastCaller = Caller.elsewhere("node", null, database, protocolVersion);
+        if (lastCaller.database() != database
+                || lastCaller.protocolVersion() != protocolVersion
+                || lastCaller.noTouch() != noTouch) {
+            Caller made = Caller.elsewhere("node", null, database, protocolVersion);
+            lastCaller = noTouch ? made.withoutTouch() : made;
         }
         return lastCaller;
     }
