@@ -36,6 +36,7 @@ final class AgingCluster implements AutoCloseable {
     private static final long PATIENCE_MILLIS = 120_000;
 
     final Set<Flaw> flaws;
+    final Fleet fleet;
 
     private final SimulatedWorld world;
     private final Journal journal;
@@ -45,7 +46,6 @@ final class AgingCluster implements AutoCloseable {
     private final int dataLoops;
     private final Mending mending;
     private final SyncPolicy syncPolicy;
-    private final Fleet fleet;
     private final Map<Integer, NodeFactory.Site> sites = new TreeMap<>();
 
     /** The indexes of the members that wait for their upgrade. */

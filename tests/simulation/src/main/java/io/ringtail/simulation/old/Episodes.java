@@ -91,15 +91,15 @@ final class Episodes {
             episodes--;
         }
         for (; episodes > 0; episodes--) {
-            switch (random.nextInt(11)) {
+            switch (random.nextInt(cluster.fleet.weightMax() > 1 ? 14 : 10)) {
                 case 0 -> secondLife();
                 case 1, 2 -> restart(drawNode());
                 case 3 -> cutOff(drawNode());
                 case 4 -> excursion();
                 case 5 -> resize();
                 case 6, 7 -> startOnOldCopy();
-                case 8 -> reweigh();
-                default -> restoreBackup();
+                case 8, 9 -> restoreBackup();
+                default -> reweigh();
             }
         }
         finishUpgrade();

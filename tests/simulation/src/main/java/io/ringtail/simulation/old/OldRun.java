@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
@@ -38,7 +39,9 @@ final class OldRun {
         journal = new Journal(world);
         firstNodes = options.nodes() == 0 ? drawNodeCount(random) : options.nodes();
         pool = new KeyPool(random, firstNodes);
-        cluster = new AgingCluster(world, journal, pool.keyspaces(), options.flaws(), Fleet.draw(random));
+        // Racks, weights and upgrades would only make the runs rarer that show a planted flaw.
+        Fleet fleet = options.flaws().isEmpty() ? Fleet.draw(new SplittableRandom(-seed)) : Fleet.UNIFORM;
+        cluster = new AgingCluster(world, journal, pool.keyspaces(), options.flaws(), fleet);
         requester = new Requester(world);
         episodes = new Episodes(world, random, journal, pool, cluster, requester);
     }
