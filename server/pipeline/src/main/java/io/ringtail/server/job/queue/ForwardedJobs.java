@@ -46,7 +46,6 @@ public final class ForwardedJobs {
     private final Services services;
     private final DataLoop links;
     private final Dispatcher dispatcher;
-    private final LoopQueue queues;
     private final ObjIntConsumer<JobBatch> reads;
     private final Acceptances noWrites = new Acceptances();
     private final EarlyJobs early;
@@ -68,7 +67,6 @@ public final class ForwardedJobs {
         this.services = services;
         this.links = links;
         this.dispatcher = dispatcher;
-        this.queues = queues;
         early = new EarlyJobs(links, queues);
         links.serve(MessageType.JOBS, (from, id, body) -> jobs(from, id, own(body)));
         links.serve(MessageType.FORWARD, (from, id, body) -> forward(from, id, own(body)));
@@ -133,7 +131,7 @@ public final class ForwardedJobs {
             made.answerAhead(ahead);
         }
         if (admit(made, refusal)) {
-            queues.add(made);
+            early.add(from.memberId(), made);
         }
     }
 
