@@ -185,7 +185,8 @@ public final class Campaign {
         }
         // A node with a full disk leads only if no replica is better: somebody has to commit removals.
         boolean lacksRoom = node.store.lacksRoom();
-        return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, demand.level(), linked, reached, claims);
+        return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, candidacy.isWarmingUp, demand.level(), linked,
+                reached, claims);
     }
 
     private boolean isFit() {

@@ -70,6 +70,12 @@ public final class Leadership {
     /** A node whose code is not compiled yet leads only where no other can. */
     public void warmsUp(boolean isSo) {
         candidacy.warmsUp(isSo);
+        reconsider();
+    }
+
+    /** Whether another member says that it does not accept clients yet. */
+    public boolean isWarmingUp(long memberId) {
+        return candidacy.statusOf(memberId).isWarmingUp();
     }
 
     public void stop() {

@@ -107,6 +107,9 @@ public final class ProtocolVersion {
     /** A checkpoint frees its old pages in steps. An older leader would leave them behind. */
     public static final int FREE_LISTS = 14;
 
+    /** From which on LEAD tells that a member does not accept clients yet. */
+    public static final int WARM_UPS = 14;
+
     /** From which on a topology may name the followers of each partition. */
     public static final int TEAMS = 14;
 

@@ -2,6 +2,7 @@ package io.ringtail.server.command.service;
 
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.gossip.MemberState;
+import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.SlotStretches;
@@ -31,10 +32,12 @@ import java.util.stream.Stream;
  */
 public final class ClusterMap {
     static final byte UP = 0;
-    static final byte SUSPECTED = 1;
-    static final byte DOWN = 2;
+    /** Serves as a replica, but leaves the lead to others and accepts no clients. */
+    static final byte WARMING_UP = 1;
+    static final byte SUSPECTED = 2;
+    static final byte DOWN = 3;
     /** Worse than any. */
-    private static final byte ANY = 3;
+    private static final byte ANY = 4;
 
     /** Slots from first through last, and the indexes of the members that have them, in order of preference. */
     public record Range(int firstSlot, int lastSlot, int[] members) {
@@ -147,12 +150,16 @@ public final class ClusterMap {
     }
 
     /** Of each member, in the topology's order, how it is. A node does not doubt itself. */
-    static byte[] states(Ring ring, long selfId, Liveness liveness) {
+    static byte[] states(Ring ring, ClusterNode node) {
+        Liveness liveness = node.liveness();
         List<Member> members = ring.topology().members();
         byte[] states = new byte[members.size()];
         for (int i = 0; i < states.length; i++) {
             long id = members.get(i).id();
-            states[i] = id == selfId ? UP : liveness.isDown(id) ? DOWN : liveness.isSuspected(id) ? SUSPECTED : UP;
+            states[i] = id == node.selfId() ? UP
+                    : liveness.isDown(id) ? DOWN
+                    : node.leadership().isWarmingUp(id) ? WARMING_UP
+                    : liveness.isSuspected(id) ? SUSPECTED : UP;
         }
         return states;
     }
@@ -254,7 +261,7 @@ public final class ClusterMap {
                 .append(master == SlotMasters.NOBODY ? "master" : "slave")
                 .append(state == DOWN ? ",fail" : state == SUSPECTED ? ",fail?" : "")
                 .append(' ').append(master == SlotMasters.NOBODY ? "-" : NodeIds.longName(member(master).id()))
-                .append(" 0 0 ").append(ring.epoch()).append(state == UP ? " connected" : " disconnected");
+                .append(" 0 0 ").append(ring.epoch()).append(state < SUSPECTED ? " connected" : " disconnected");
         for (SlotStretches.Range range : masters.ranges()) {
             if (range.master() == index) {
                 line.append(' ').append(range.firstSlot());

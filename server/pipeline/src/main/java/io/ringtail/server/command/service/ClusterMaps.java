@@ -24,7 +24,7 @@ public final class ClusterMaps {
     public ClusterMap now(ClusterView cluster) {
         ClusterNode node = cluster.node();
         Ring ring = node.ring();
-        byte[] states = ClusterMap.states(ring, node.selfId(), node.liveness());
+        byte[] states = ClusterMap.states(ring, node);
         int[] ports = ClusterMap.ports(ring, node.selfId(), node.clusterClientPort(), node.liveness());
         ClusterMap known = last;
         if (known != null && known.isOf(ring, states, ports)) {

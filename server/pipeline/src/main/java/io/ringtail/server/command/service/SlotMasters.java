@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * of the slot.
  *
  * <p>With teams, the master of a slot is its leader: the first replica in the {@link LeaderOrder} that is up. Among
- * several data centers only replicas near the client count.
+ * several data centers only replicas near the client count. A node that warms up counts as down.
  *
  * <p>Without teams the first replicas are scattered over the ring, in hundreds of ranges. So each node gets one {@linkplain
  * SlotStretches stretch} of slots, although it may not hold all of them. While a node is down, others share its stretch.
@@ -61,7 +61,7 @@ final class SlotMasters {
                 }
             }
         }
-        if (near.stream().allMatch(i -> states[i] == ClusterMap.DOWN)) {
+        if (near.stream().noneMatch(i -> takesClients(states[i]))) {
             near = anywhere;
         }
         if (near.isEmpty()) {
@@ -71,6 +71,10 @@ final class SlotMasters {
         List<Range> stretches = withoutDown(SlotStretches.stretches(ring, near, held), near, states);
         List<Range> ranges = ring.topology().hasTeams() ? ofLeaders(ring, stretches, states) : stretches;
         return new SlotMasters(ranges, masterOf(ring, ranges, near, states, here));
+    }
+
+    private static boolean takesClients(byte state) {
+        return state != ClusterMap.DOWN && state != ClusterMap.WARMING_UP;
     }
 
     /** @param stretches say which data centers serve, and who stands in where these have no replica that is up */
@@ -86,7 +90,7 @@ final class SlotMasters {
                 stretch++;
             }
             int master = orders.get(partition).stream()
-                    .filter(member -> states[member] != ClusterMap.DOWN && serving.contains(ring.datacenters().of(member)))
+                    .filter(member -> takesClients(states[member]) && serving.contains(ring.datacenters().of(member)))
                     .findFirst()
                     .orElse(stretches.get(stretch).master());
             add(ranges, new Range(firstSlot, firstSlot + slotsEach - 1, master));
@@ -96,14 +100,14 @@ final class SlotMasters {
 
     /** The same, with the stretches of those that are down shared out. */
     private static List<Range> withoutDown(List<Range> stretches, List<Integer> masters, byte[] states) {
-        int[] up = masters.stream().mapToInt(i -> i).filter(i -> states[i] != ClusterMap.DOWN).toArray();
+        int[] up = masters.stream().mapToInt(i -> i).filter(i -> takesClients(states[i])).toArray();
         if (up.length == 0) {
             return stretches;
         }
         List<Range> ranges = new ArrayList<>();
         int next = 0;
         for (Range stretch : stretches) {
-            if (states[stretch.master()] != ClusterMap.DOWN) {
+            if (takesClients(states[stretch.master()])) {
                 add(ranges, stretch);
                 continue;
             }
@@ -139,7 +143,7 @@ final class SlotMasters {
         int[] serving = ranges.stream().mapToInt(Range::master).distinct().toArray();
         int next = 0;
         for (int i = 0; i < masterOf.length; i++) {
-            if (states[i] != ClusterMap.DOWN && !isMaster[i] && ring.datacenters().of(i) != here) {
+            if (takesClients(states[i]) && !isMaster[i] && ring.datacenters().of(i) != here) {
                 masterOf[i] = serving[next++ % serving.length];
             }
         }
