@@ -36,6 +36,7 @@ final class ClientHandle implements Connection {
     final ClientBuffers buffers;
     final Pacer pacer;
     final Intake intake;
+    final Redirects redirects;
 
     private final EventLoopContext loop;
     private final Wire wire;
@@ -58,6 +59,12 @@ final class ClientHandle implements Connection {
         buffers = new ClientBuffers(loop, session, input, pipeline, output, target);
         pacer = new Pacer(loop.turns, session, input, pipeline);
         intake = new Intake(loop, wire, buffers, this::admitted);
+        redirects = new Redirects(loop.services, session, input, pipeline);
+    }
+
+    private void everySecond(long nowMillis) {
+        intake.everySecond(nowMillis);
+        redirects.everySecond();
     }
 
     private void admitted() {
@@ -75,7 +82,7 @@ final class ClientHandle implements Connection {
     /** Makes the client known to the server. On the event loop, as is {@link #closed}. */
     void opened() {
         loop.services.sessions().add(session);
-        loop.turns.everySecond(this, intake::everySecond);
+        loop.turns.everySecond(this, this::everySecond);
         loop.admission.addConnections(1);
     }
 

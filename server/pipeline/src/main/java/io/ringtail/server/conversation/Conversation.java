@@ -214,6 +214,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     private void run(Request request) {
         intake.runs();
         String refusal = request.refusal();
+        refusal = refusal == null ? handle.redirects.maybeRedirect(request) : refusal;
         if (refusal != null) {
             pipeline.replies().refuseRequest(refusal);
         } else if (!handle.pacer.holdsBack(request)) {

@@ -309,6 +309,11 @@ public final class Settings {
             SettingType.numberOrAutoOrOff(0, 65535, "PORT"),
             "auto",
             "TCP port for clients that know Redis Cluster: 5000 above port (below, where that is too high) if it is free, unless given; 0 takes any free one, off none");
+    public static final Setting CLUSTER_REDIRECT_CLIENTS = changeable(
+            "cluster-redirect-clients",
+            SettingType.words("LIBRARY ...", 32),
+            "none",
+            "client libraries that get MOVED on cluster-client-port if their map of slots is old; or none, or all");
     public static final Setting NODE_BIND = fixedAtStart(
             "node-bind",
             SettingType.text("ADDRESS ..."),

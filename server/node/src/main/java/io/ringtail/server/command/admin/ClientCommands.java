@@ -68,7 +68,7 @@ record ClientCommands(Services services, Sessions sessions) {
         return on;
     }
 
-    /** No node redirects, so a capability is only shown. Unknown ones are passed over, as in Valkey. */
+    /** No node says REDIRECT, so a capability is only shown. Unknown ones are passed over, as in Valkey. */
     private static void capa(Call call) {
         for (int i = 2; i < call.count(); i++) {
             if (call.is(i, "REDIRECT")) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster as {@code CLUSTER} describes it to clients in cluster mode: each node with its address for such clients,
@@ -294,6 +295,13 @@ public final class ClusterMap {
     /** The lines of the members that are said to be replicas of one. */
     public List<String> replicasOf(int master) {
         return replicas(master).stream().map(replica -> line(replica).stripTrailing()).toList();
+    }
+
+    /** The master of a slot as {@code host:port}; null if that is this node, or may be unable to answer. */
+    public @Nullable String otherMasterOf(int slot) {
+        int master = masters.masterOfSlot(slot);
+        Member member = member(master);
+        return member.id() == selfId || states[master] != UP ? null : member.host() + ":" + ports[master];
     }
 
     /** The keys that this node tells a client of that knows clusters. */

@@ -163,6 +163,14 @@ final class SlotMasters {
         return masterOf[member];
     }
 
+    int masterOfSlot(int slot) {
+        int index = 0;
+        while (ranges.get(index).lastSlot() < slot) {
+            index++;
+        }
+        return ranges.get(index).master();
+    }
+
     /** The slots of a master as stretches of the ring. */
     TokenRanges tokensOf(int master) {
         return TokenRanges.ofSlots(ranges.stream()

@@ -71,7 +71,7 @@ public final class ClientReplies implements HeldReply.Owner {
         count += 1;
     }
 
-    /** Answers a request that was too large to be kept. */
+    /** Answers a request that was too large to be kept, or is redirected. */
     public void refuseRequest(String error) {
         Transaction transaction = session == null ? null : session.transaction();
         if (transaction != null) {
