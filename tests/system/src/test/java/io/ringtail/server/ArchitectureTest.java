@@ -355,7 +355,7 @@ class ArchitectureTest {
             Map.entry(
                     "server.conversation",
                     List.of("cluster.execution", "cluster.memory", "cluster.node", "cluster.transport", "cluster.view",
-                            "engine.record", "protocol", "server.command.service",
+                            "engine.record", "protocol", "server.command", "server.command.service",
                             "server.config", "server.job", "server.job.dispatch", "server.job.pipeline",
                             "server.job.run", "server.job.wiring", "server.loop", "server.messaging", "server.metrics",
                             "server.script", "server.security", "server.session", "server.waiting")),
