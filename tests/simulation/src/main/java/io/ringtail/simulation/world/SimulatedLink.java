@@ -151,7 +151,7 @@ final class SimulatedLink {
             if (broken || silentSinceNanos != sinceNanos) {
                 return;
             }
-            if (silentNanos() >= patienceNanos || !initiator.loop().isAlive()) {
+            if (Math.max(silentNanos(), network.sleepNanos()) >= patienceNanos || !initiator.loop().isAlive()) {
                 breakNow();
             } else {
                 maybeGiveUpIn(TimeUnit.MILLISECONDS.toNanos(Pings.PULSE_MILLIS), sinceNanos, patienceNanos);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -91,8 +92,17 @@ public final class SimulatedNetwork {
         return transport;
     }
 
+    /** For how long all machines that are on stay paused. That may be months, which must cost no pulses. */
+    long sleepNanos() {
+        return world.machines().stream()
+                .filter(SimulatedMachine::isOn)
+                .mapToLong(machine -> Math.max(0, machine.pausedUntilNanos() - world.nowNanos()))
+                .min()
+                .orElse(0);
+    }
+
     private void pulse() {
-        world.afterMillis(Pings.PULSE_MILLIS, this::pulse);
+        world.after(Math.max(TimeUnit.MILLISECONDS.toNanos(Pings.PULSE_MILLIS), sleepNanos()), this::pulse);
         pulseMillis += Pings.PULSE_MILLIS;
         for (TreeMap<Integer, SimulatedTransport> ofNode : listening.values()) {
             for (SimulatedTransport transport : ofNode.values()) {
