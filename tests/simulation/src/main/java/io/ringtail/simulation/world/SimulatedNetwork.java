@@ -93,7 +93,7 @@ public final class SimulatedNetwork {
     }
 
     /** For how long all machines that are on stay paused. That may be months, which must cost no pulses. */
-    private long sleepNanos() {
+    long sleepNanos() {
         return world.machines().stream()
                 .filter(SimulatedMachine::isOn)
                 .mapToLong(machine -> Math.max(0, machine.pausedUntilNanos() - world.nowNanos()))
