@@ -13,11 +13,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OldRunsTest {
     private static final int SEEDS = 40;
 
+    /** So few seeds may choose no large cluster. */
+    private static SimulationOptions optionsOf(long seed) {
+        return SimulationOptions.DEFAULT.withNodes(seed == 0 ? 10 : 0);
+    }
+
     @Test
     void oldClustersMatchTheModelAndReachEveryMilestone() {
         OldRuns runs = new OldRuns();
 
-        SimulationResult bad = SeedRange.firstBad(1, SEEDS, seed -> runs.run(seed, SimulationOptions.DEFAULT), _ -> {});
+        SimulationResult bad = SeedRange.firstBad(0, SEEDS, seed -> runs.run(seed, optionsOf(seed)), _ -> {});
 
         assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
         assertThat(runs.neverReached()).isEmpty();
@@ -32,7 +37,7 @@ final class OldRunsTest {
     @ParameterizedTest
     @CsvSource({
         "LIFE_WITHOUT_FLOOR, KeysMatchModel, 23",
-        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 27",
+        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 123",
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 15",
         "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 34",
         "OLD_COPY_BELIEVED, KeysMatchModel, 62"
