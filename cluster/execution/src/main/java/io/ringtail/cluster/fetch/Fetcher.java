@@ -322,6 +322,9 @@ public final class Fetcher {
         int slot = client.locks.slot();
         // The locks of a led command that has written are with its entry.
         WriteGroup writes = client.isLed() ? null : client.pending.writesInTurn();
+        if (client.locks.primary.isMoving(local)) {
+            client.locks.keepUntilWritten();
+        }
         if (slot >= 0 && (client.locks.passesAtOnce() || writes == null || writes.isDone())) {
             if (writes != null && releasedEarly.peekLast() != writes) {
                 releasedEarly.add(writes);

@@ -3,6 +3,7 @@ package io.ringtail.cluster.fetch;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
 import org.jspecify.annotations.Nullable;
 
 /** Ties the slot lock of a queued job without a leader to the lead of its shard. Confined to the loop. */
@@ -53,6 +54,13 @@ public final class PrimaryLock {
         return shard != null
                 && term != 0
                 && (shard.isOver(term) || local.routes().of(shard) == null);
+    }
+
+    /** Whether the shard is being handed over. This node may then be no replica when the next job reads. */
+    boolean isMoving(LocalShards local) {
+        return shard != null
+                && local.shards().seat(shard.id) instanceof Shards.Seat seat
+                && seat.replicas().isJoint();
     }
 
     /** The lock is let go of early. The next primary reads other replicas, so the lead stays until they have it all. */
