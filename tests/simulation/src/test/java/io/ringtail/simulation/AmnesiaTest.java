@@ -95,7 +95,8 @@ class AmnesiaTest {
             var _ = stage.send(A, "MSET " + keys.get(0) + " 1 " + keys.get(1) + " 1");
             stage.pass(30);
             stage.breakLinks(A, C);
-            assertThat(stage.ask(B, "GET " + keys.get(0))).isEqualTo("1");
+            // A traced read asks a quorum.
+            assertThat(stage.ask(B, "RT.TRACE GET " + keys.get(0))).contains("repair");
             stage.breakLinks(A, B);
             stage.startOn(B, old);
             stage.heal();

@@ -98,6 +98,16 @@ final class ForeignReadsTest {
         }
     }
 
+    @Test
+    void aFollowerThatMissesProposalsDoesNotWaitForItsLeader() {
+        try (Stage stage = synced(new Stage(Set.of()))) {
+            List<Integer> team = replicas(stage, "k");
+            stage.cut(team.getFirst(), team.getLast(), true);
+            assertThat(stage.ask(team.getFirst(), "SET k v")).isEqualTo("OK");
+            assertAnsweredSoon(stage, team.getLast());
+        }
+    }
+
     private static void assertAnsweredSoon(Stage stage, int node) {
         for (int i = 0; i < 3; i++) {
             CompletableFuture<String> reply = stage.send(node, "GET k");

@@ -350,7 +350,8 @@ final class StampRulesTest {
             stage.holdUpComparisons(true);
             stage.cut(A, C, true);
             assertThat(stage.ask(A, "HSET " + key + " field 2")).isEqualTo("0");
-            assertThat(stage.ask(C, "HGET " + key + " field")).isEqualTo("2");
+            // A traced read asks a quorum, and is not forwarded.
+            assertThat(stage.ask(C, "RT.TRACE HGET " + key + " field")).contains("repair");
             stage.cut(A, C, false);
             stage.pass(3000);
 

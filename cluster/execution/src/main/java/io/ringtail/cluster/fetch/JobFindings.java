@@ -33,7 +33,7 @@ public final class JobFindings {
         NEEDS_LOCKS,
         /** The job has tried for locks in vain, and waits for them from now on. */
         AWAITS_LOCKS,
-        /** A read has been shown several times in vain, so it follows the writes into their leader's group. */
+        /** A read has been shown several times in vain, so it goes to the leader, and there into a group. */
         OUTRUN,
         /** A node without the key has forwarded the read, which runs here like that of a client. */
         PROXIED,

@@ -13,6 +13,7 @@ import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.PrimaryChanges;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.view.Pause;
@@ -60,6 +61,12 @@ public final class SlotOwners {
         return isLed && local.isActive()
                 ? places.leader(key)
                 : places.primary(key, client.findings().has(Finding.NEEDS_REPLICA));
+    }
+
+    public boolean followsInSync(Key key) {
+        return !leads(key)
+                && local.shards().stamps.of(key) instanceof SlotStamp stamp
+                && stamp.readableCount() != SlotStamp.NOT_IN_SYNC;
     }
 
     public boolean leads(Key key) {

@@ -48,12 +48,12 @@ public final class Router {
                 : new Route.AtOwner(reader, 0, keys.getFirst().slot(), true);
     }
 
-    /** Whether the job is a strict read of one slot that this node does not hold. */
+    /** Whether the job is a strict read of one slot that this node does not hold, or not in time. */
     public static boolean isForeignRead(List<Key> keys, Set<Trait> traits, Places places) {
         return traits.contains(TRAVELS)
                 && !traits.contains(STAYS)
                 && !keys.isEmpty()
-                && !places.isReplicaOf(keys.getFirst())
+                && (traits.contains(Trait.LAGS) || !places.isReplicaOf(keys.getFirst()))
                 && haveOneLock(keys, places)
                 && places.isLed(keys.getFirst(), false);
     }

@@ -8,6 +8,8 @@ public enum Trait {
     READ,
     /** It is a read that any replica may run for its client. */
     TRAVELS,
+    /** This node follows the key's leader, and keeps being behind its writes. */
+    LAGS,
     TRANSACTION,
     SCRIPT,
     /** It clears a database. */

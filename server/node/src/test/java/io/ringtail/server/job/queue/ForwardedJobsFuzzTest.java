@@ -148,9 +148,33 @@ class ForwardedJobsFuzzTest {
 
     @Test
     void unknownFlagsAreMalformed() {
-        Sent sent = new Sent(8, 0, "INCR @k");
+        Sent sent = new Sent(16, 0, "INCR @k");
         assertThatThrownBy(() -> askOne(sent)).hasCauseInstanceOf(MalformedMessageException.class);
         assertThatThrownBy(() -> askOld(sent)).hasCauseInstanceOf(MalformedMessageException.class);
+    }
+
+    @Test
+    void forwardedReadsKeepTheirBoundAndCannotWrite() {
+        assertThat(askOne(Sent.command("APPEND @ten 0123456789"))).isEqualTo(":10\r\n");
+        Sent get = new Sent(4, 0, "GET @ten");
+        List<Job> two = TestJobs.batch(2).jobs;
+
+        assertThat(JobReplies.read(send(reads(34, get, get)), two).answeredCount())
+                .isEqualTo(2);
+        assertThat(JobReplies.read(send(reads(33, get, get)), two).answeredCount())
+                .isEqualTo(1);
+        assertThat(JobReplies.read(send(reads(16, get, get)), two).answeredCount())
+                .isZero();
+        assertThatThrownBy(() -> send(reads(99, get, new Sent(4, 0, "DEL @ten"))))
+                .hasCauseInstanceOf(MalformedMessageException.class);
+    }
+
+    /** @param replyBytesMax below 128, so that it takes one byte */
+    private static byte[] reads(int replyBytesMax, Sent... sent) {
+        byte[] jobs = jobs(sent);
+        byte[] message = Arrays.copyOf(jobs, jobs.length + 1);
+        message[jobs.length] = (byte) replyBytesMax;
+        return message;
     }
 
     @Test
@@ -194,6 +218,7 @@ class ForwardedJobsFuzzTest {
         for (int i = 0; i < Integer.getInteger("rounds", 500); i++) {
             Sent sent = samples.get(random.nextInt(samples.size()));
             byte[] whole = random.nextBoolean() ? forward(sent) : jobs(sent, samples.get(i % samples.size()));
+            whole = i % 4 == 0 ? reads(100, samples.get(2), new Sent(4, 0, "HGETALL @hash")) : whole;
             byte[] message = TestJobs.damaged(whole, HEADER_SIZE, random);
             String hex = HexFormat.of().formatHex(message);
             try {

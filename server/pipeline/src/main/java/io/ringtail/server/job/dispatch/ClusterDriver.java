@@ -56,7 +56,7 @@ record ClusterDriver(
             return false;
         }
         return job.findings().has(Finding.OUTRUN)
-                ? JobRoutes.suitsGroup(job)
+                ? JobRoutes.suitsGroup(job) && routes.isLedHere(job)
                 : job.findings().has(Finding.PROXIED) && isReadOfBusySlot(job);
     }
 

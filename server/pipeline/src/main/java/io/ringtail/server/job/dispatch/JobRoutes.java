@@ -61,8 +61,8 @@ final class JobRoutes {
     Route route(Job job, ClientState client, boolean isQueued) {
         describe(job);
         note(Trait.QUEUED, isQueued);
-        // A read without a session has been handed back, or runs here for another node.
-        note(Trait.TRAVELS, job.session() != null && mayTravel(job));
+        // Any other read without a session has been handed back, or runs here for another node.
+        note(Trait.TRAVELS, (job.session() != null || traits.contains(Trait.LAGS)) && mayTravel(job));
         note(Trait.EXCLUDES_WRITERS, client.intent.writes());
         return Router.route(plan, traits, execution.owners().placesOf(client));
     }
@@ -107,6 +107,12 @@ final class JobRoutes {
         plan.keysOf(job);
         traits.clear();
         note(Trait.READ, job.isRead());
+        note(
+                Trait.LAGS,
+                findings.has(Finding.OUTRUN)
+                        && !findings.has(Finding.PROXIED)
+                        && !plan.isEmpty()
+                        && execution.owners().followsInSync(plan.getFirst()));
         note(Trait.TRANSACTION, job.queued() != null);
         note(Trait.SCRIPT, command.has(CommandFlag.SCRIPT));
         note(Trait.CLEARS, Plan.clears(job));
@@ -155,7 +161,7 @@ final class JobRoutes {
         return job.isRead() ? isBriefRead(command) : command.has(CommandFlag.OVERWRITES) && Plan.hasOneKey(command);
     }
 
-    private boolean isLedHere(Job job) {
+    boolean isLedHere(Job job) {
         return !plan.keysOf(job).isEmpty() && execution.owners().leads(plan.getFirst());
     }
 

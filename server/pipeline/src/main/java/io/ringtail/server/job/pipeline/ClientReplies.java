@@ -131,7 +131,7 @@ public final class ClientReplies implements HeldReply.Owner {
             spare = null;
             shown.begin(read.caller(), client.readLevel(), showings);
         }
-        shown.add(read.request(), count);
+        shown.add(read, count);
     }
 
     /** Each reply of this turn becomes the error. */

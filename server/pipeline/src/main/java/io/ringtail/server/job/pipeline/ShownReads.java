@@ -1,10 +1,12 @@
 package io.ringtail.server.job.pipeline;
 
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.job.Job;
 import io.ringtail.server.session.Caller;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +30,7 @@ public final class ShownReads {
     private int[] offsets = new int[16];
     private int count;
     private int showings;
+    private boolean areProxied;
     private @Nullable Caller caller;
     private @Nullable ConsistencyLevel readLevel;
     private @Nullable ReadGroup group;
@@ -48,14 +51,15 @@ public final class ShownReads {
         return requests.size() < MAX_BYTES && of == caller && level == readLevel;
     }
 
-    void add(Request request, int replyIndex) {
+    void add(Job read, int replyIndex) {
+        areProxied = read.findings().has(Finding.PROXIED);
         if (count == offsets.length) {
             offsets = Arrays.copyOf(offsets, 2 * count);
             replyIndexes = Arrays.copyOf(replyIndexes, 2 * count);
         }
         offsets[count] = requests.size();
         replyIndexes[count++] = replyIndex;
-        write(request);
+        write(read.request());
     }
 
     /**
@@ -104,9 +108,14 @@ public final class ShownReads {
         return group().mayBeShownAgain() ? Math.max(0, showings - (group().isOnlyOvertaken() ? 2 : 1)) : 0;
     }
 
-    /** Whether writes have overtaken the last showing too, while all replicas have answered in time. */
-    public boolean areOutrun() {
-        return showingsOfRepeat() == 0 && group().isOnlyOvertaken();
+    /** Tells the job that repeats one of these reads what its earlier runs have found out. */
+    public void inform(Job repeated) {
+        if (areProxied) {
+            repeated.findings().note(Finding.PROXIED);
+        }
+        if (showingsOfRepeat() == 0 && group().isOnlyOvertaken()) {
+            repeated.findings().note(Finding.OUTRUN);
+        }
     }
 
     public Caller caller() {

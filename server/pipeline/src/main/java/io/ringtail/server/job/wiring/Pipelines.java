@@ -2,7 +2,6 @@ package io.ringtail.server.job.wiring;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
-import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.protocol.ReplyWriter;
@@ -147,9 +146,7 @@ public final class Pipelines implements Owners, Delegates {
         List<Job> jobs = reads.stream()
                 .map(read -> clients.job(Origin.RETRY, shown.caller(), read))
                 .toList();
-        if (shown.areOutrun()) {
-            jobs.forEach(read -> read.findings().note(Finding.OUTRUN));
-        }
+        jobs.forEach(shown::inform);
         clients.runSoon(jobs, state, shown.showingsOfRepeat(), replied);
     }
 
