@@ -110,13 +110,13 @@ final class ClusterApplications implements AutoCloseable {
         Files.writeString(directory.resolve("filer.toml"), """
             [redis_cluster2]
             enabled = true
-            addresses = ["%s:%d"]
+            addresses = ["%s:%s"]
             keyPrefix = "go-redis:"
             """.formatted(HOST, port));
         int[] ports = FreePorts.several(4);
         String options = "server -dir=. -ip=%s -volume=false -master.telemetry=false -filer -filer.localSocket=socket"
                         .formatted(HOST)
-                + " -filer.port=%d -filer.port.grpc=%d -master.port=%d -master.port.grpc=%d"
+                + " -filer.port=%s -filer.port.grpc=%s -master.port=%s -master.port.grpc=%s"
                         .formatted(ports[0], ports[1], ports[2], ports[3]);
         launch(builder("go-redis", program("RINGTAIL_SEAWEEDFS"), options.split(" ", -1)));
         HttpClient http = HttpClient.newHttpClient();
@@ -131,7 +131,7 @@ final class ClusterApplications implements AutoCloseable {
     Process startBenchmark(String user) throws IOException {
         Path program = Path.of(program("RINGTAIL_REDIS_8_8")).resolveSibling("redis-benchmark");
         String options =
-                "--cluster -h %s -p %d --user %s -a any -c 4 -q GET redis-benchmark:{tag}".formatted(HOST, port, user);
+                "--cluster -h %s -p %s --user %s -a any -c 4 -q GET redis-benchmark:{tag}".formatted(HOST, port, user);
         return launch(builder("redis-benchmark", program.toString(), options.split(" ", -1)));
     }
 
