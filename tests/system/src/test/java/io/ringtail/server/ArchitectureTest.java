@@ -339,7 +339,7 @@ class ArchitectureTest {
                     "server.job.queue",
                     List.of("cluster.execution", "cluster.fetch", "cluster.flaw", "cluster.leader",
                             "cluster.lock", "cluster.replication", "cluster.shard", "cluster.submit",
-                            "cluster.memory", "cluster.message",
+                            "cluster.memory", "cluster.message", "cluster.ring",
                             "cluster.node", "cluster.quorum", "cluster.replica", "cluster.strict", "cluster.topology",
                             "cluster.transport", "cluster.view", "engine.record", "protocol", "server.command",
                             "server.command.service", "server.job", "server.job.dispatch", "server.job.pipeline",
