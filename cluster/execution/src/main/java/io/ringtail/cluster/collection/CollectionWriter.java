@@ -213,8 +213,10 @@ public final class CollectionWriter {
             if (heldBefore > 0 && moved.ofElement(held, changes, i)) {
                 Record ignored = element.merge(moved).detach();
                 seenOfElement.merge(seenOfMoved.of(moved));
-            } else if (hasOutside && changes.type() == CollectionType.HASH && !changes.isThere(i)) {
+            }
+            if (hasOutside && changes.type() == CollectionType.HASH && !changes.isThere(i)) {
                 // The remains of a set's member are tombstones, which merge harmlessly. A field's may have counts.
+                // The header may still hold the expired value whose counts this node has purged.
                 CausalWrites.maybeBury(overlay, elementKey, seenOfElement, element);
             }
             changeElement(hlc, changes, i);

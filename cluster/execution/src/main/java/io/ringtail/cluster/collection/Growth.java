@@ -92,6 +92,8 @@ final class Growth {
         }
         CausalWrites.read(overlay, element, seen, own);
         own.merge(held);
+        // The copy of an expired field would look recent, and lack the counts that only other replicas still have.
+        CausalWrites.maybeBury(overlay, element, seen, own);
         // What a clock far ahead has written stays in the header.
         if (!node.clock.isTooFarAhead(own.maxHlc())) {
             long hlc = node.clock.tickAbove(own.maxHlc());

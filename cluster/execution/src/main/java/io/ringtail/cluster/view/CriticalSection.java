@@ -126,6 +126,11 @@ public final class CriticalSection implements Patience {
         nowMillis = millis;
     }
 
+    /** The clock may have been read since the last turn, however long ago that was. */
+    public void beginTurn() {
+        nowMillis = isHeld ? nowMillis : frozenMillis;
+    }
+
     public void endTurn() {
         nowMillis = 0;
     }

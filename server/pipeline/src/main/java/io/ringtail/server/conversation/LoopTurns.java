@@ -150,6 +150,7 @@ final class LoopTurns implements Turns, CurrentTurn {
     public void beginTurn() {
         if (!inTurn) {
             inTurn = true;
+            execution.section().beginTurn();
             turnMillis = services.data().wallMillis();
             turnNanos = System.nanoTime();
             timer.begin(turnNanos);

@@ -23,11 +23,12 @@ record Fleet(int racks, int weightMax, int firstVersion, boolean hasSearch) {
     private static final int OLDEST_VERSION = ProtocolVersion.MODULE_TYPES;
 
     static Fleet draw(RandomGenerator random) {
-        return new Fleet(
-                random.nextInt(3) == 0 ? random.nextInt(2, RACKS_MAX + 1) : 0,
-                random.nextInt(3) == 0 ? WEIGHT_MAX : 1,
-                random.nextInt(4) == 0 ? random.nextInt(OLDEST_VERSION, ProtocolVersion.TEAMS) : ProtocolVersion.NEWEST,
-                false);
+        int racks = random.nextInt(3) == 0 ? random.nextInt(2, RACKS_MAX + 1) : 0;
+        boolean hasWeights = random.nextInt(3) == 0;
+        int version =
+                random.nextInt(4) == 0 ? random.nextInt(OLDEST_VERSION, ProtocolVersion.TEAMS) : ProtocolVersion.NEWEST;
+        // Weights leave some members none of the few partitions. Beside older members, such a newcomer is put off.
+        return new Fleet(racks, hasWeights && version >= ProtocolVersion.OWNERS_VOTE ? WEIGHT_MAX : 1, version, false);
     }
 
     /** Racks mostly take turns, so some clusters have equal racks and others have not. */
