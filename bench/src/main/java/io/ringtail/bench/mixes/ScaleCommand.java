@@ -124,6 +124,7 @@ public final class ScaleCommand extends Subcommand {
                         "Of %d idle nodes, each sends %.0f messages a second, and none over %d in any second.",
                         size, idle.mean(), idle.busiestSecond());
                 for (String mix : mixes) {
+                    progress(mix + " on " + size + " nodes");
                     SimulatedScale filled = new SimulatedScale(cluster, mix);
                     for (ClientMode mode : clientModes) {
                         for (int pipeline : pipelines) {
