@@ -95,8 +95,8 @@ final class ScaleTrial {
     }
 
     /**
-     * Kills the last node. Returns the largest factor by which the CPU time of another has grown, while clients in cluster
-     * mode keep a third of their highest rate.
+     * Kills the last node. Returns the largest factor by which the CPU time of another has grown, while clients in
+     * cluster mode keep a third of their highest rate.
      */
     double growthOfLoadByDeath(double seconds) throws IOException {
         double rate = run(ClientMode.CLUSTER, 1, seconds).rate() / 3;

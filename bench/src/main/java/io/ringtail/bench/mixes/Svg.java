@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** The text of a plot. It has no background, and its colors can be read on white and on black. Confined to one thread. */
+/**
+ * The text of a plot. It has no background, and its colors can be read on white and on black. Confined to one thread.
+ */
 final class Svg {
     private static final List<String> COLORS = List.of("#2f81f7", "#d9730d", "#2da44e", "#bf5af2", "#e5484d", "#888");
 

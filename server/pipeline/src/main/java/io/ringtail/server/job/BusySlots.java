@@ -4,8 +4,8 @@ import io.ringtail.engine.record.HashSlot;
 
 /**
  * The slots that one event loop keeps writing, for its own clients or those of other nodes. Other replicas would seldom
- * confirm a read of such a slot, so the read goes into the leader's group. So do the plain reads and writes of a slot at
- * which pipelines stall. Confined to the loop.
+ * confirm a read of such a slot, so the read goes into the leader's group. So do the plain reads and writes of a slot
+ * at which pipelines stall. Confined to the loop.
  */
 public final class BusySlots {
 
@@ -54,7 +54,9 @@ public final class BusySlots {
         return lastStallMillis != 0;
     }
 
-    /** Only if there {@linkplain #hasStalls are stalls}. In a group, reads and writes follow each other without a wait. */
+    /**
+     * Only if there {@linkplain #hasStalls are stalls}. In a group, reads and writes follow each other without a wait.
+     */
     public boolean stalls(int slot, long nowMillis) {
         lastStallMillis = nowMillis - lastStallMillis > STALL_MILLIS ? 0 : lastStallMillis;
         return Integer.compareUnsigned((int) nowMillis - stalledMillis[slot], STALL_MILLIS) <= 0;

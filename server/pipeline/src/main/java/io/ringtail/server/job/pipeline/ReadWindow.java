@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Flow control for the forwarded reads of one pipeline. Replies leave in order, so those of later jobs pile up behind the
- * oldest one. A read therefore gets a share of {@link JobBatch#REPLY_BYTES_MAX} that falls with its distance from the
- * oldest job, and waits while its reply is likely to exceed that share. The oldest job never waits. Confined to the event
- * loop.
+ * Flow control for the forwarded reads of one pipeline. Replies leave in order, so those of later jobs pile up behind
+ * the oldest one. A read therefore gets a share of {@link JobBatch#REPLY_BYTES_MAX} that falls with its distance from
+ * the oldest job, and waits while its reply is likely to exceed that share. The oldest job never waits. Confined to the
+ * event loop.
  */
 final class ReadWindow {
     /** A read that has come back is sent again when its share has grown by this factor. */

@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the reads that nodes without the key have forwarded, like those of this node's own clients: in pipelines, without
- * locks, and confirmed by stamps. The reads of a turn share a pipeline until one of them has to wait. One for each event
- * loop; confined to it.
+ * Runs the reads that nodes without the key have forwarded, like those of this node's own clients: in pipelines,
+ * without locks, and confirmed by stamps. The reads of a turn share a pipeline until one of them has to wait. One for
+ * each event loop; confined to it.
  */
 final class ProxiedReads {
     private static final Logger LOG = LoggerFactory.getLogger(ProxiedReads.class);
