@@ -37,9 +37,14 @@ final class ScaleCountsTest {
                     assertCounts(filled, mix, size, 16);
                 }
             }
+            // A mix of one key cannot be spread over clients in cluster mode, so another mix gives their cost.
+            Counts direct = new SimulatedScale(cluster, "sessions").count(ClientMode.CLUSTER, CLIENTS_EACH, 1);
             for (String mix : List.of("timelines", "leaderboard")) {
                 Counts plain = new SimulatedScale(cluster, mix).count(ClientMode.PLAIN, CLIENTS_EACH, 1);
-                assertThat(plain.socketWrites()).as(mix).isLessThanOrEqualTo(FURTHER_WRITES_OF_PLAIN_MAX);
+                System.out.println(mix + ": " + plain);
+                assertThat(plain.socketWrites() - direct.socketWrites())
+                        .as(mix)
+                        .isLessThanOrEqualTo(FURTHER_WRITES_OF_PLAIN_MAX);
                 assertThat(plain.fetches()).as(mix).isZero();
             }
         }

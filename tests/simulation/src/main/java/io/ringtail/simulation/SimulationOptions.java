@@ -43,6 +43,10 @@ public record SimulationOptions(
         return new SimulationOptions(other, clients, faultSeconds, settleSeconds, faults, flaws, workloads);
     }
 
+    public SimulationOptions withClients(int other) {
+        return new SimulationOptions(nodes, other, faultSeconds, settleSeconds, faults, flaws, workloads);
+    }
+
     public SimulationOptions withFaultSeconds(int other) {
         return new SimulationOptions(nodes, clients, other, settleSeconds, faults, flaws, workloads);
     }

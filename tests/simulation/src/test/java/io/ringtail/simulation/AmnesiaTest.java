@@ -134,6 +134,7 @@ class AmnesiaTest {
     void powerCutsInRandomRunsFindAReplicaThatCountsAtOnce() {
         SimulationOptions options = SimulationOptions.DEFAULT
                 .withNodes(3)
+                .withClients(8)
                 .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
