@@ -27,10 +27,10 @@ class LeaderRulesTest {
         "BLIND_WRITE_UNLED, 9003",
         "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
-        "LEADER_READS_ALONE, 5",
-        "OLD_TERM_ACCEPTED, 86",
-        "STORED_BEFORE_COMMITTED, 19",
-        "UNKNOWN_WRITE_REPEATED, 12"
+        "LEADER_READS_ALONE, 10",
+        "OLD_TERM_ACCEPTED, 171",
+        "STORED_BEFORE_COMMITTED, 17",
+        "UNKNOWN_WRITE_REPEATED, 56"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))

@@ -39,7 +39,7 @@ class MemberChangesTest {
     @Test
     void aPartitionHandedOverWithoutJointQuorumsIsFound() {
         isFound("HealedClusterServes", 45, Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS);
-        isFound("NothingStale", 1, Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, Flaw.NO_LEADERS);
+        isFound("NothingStale", 32, Flaw.HANDOVER_WITHOUT_JOINT_QUORUMS, Flaw.NO_LEADERS);
     }
 
     @Test
