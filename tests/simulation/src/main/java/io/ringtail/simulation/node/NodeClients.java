@@ -75,11 +75,7 @@ final class NodeClients {
         NettyLoop iterations = new NettyLoop(loop);
         data.add(iterations, this);
         workerThreads = new SimulatedScheduler(loop, machine.random());
-        // A feed scans and reads large keys on workers, and those wait for other nodes.
-        Executor workers = setup.program().hasSearch() ? workerThreads::start : task -> {
-            boolean ignored = loop.offload(task);
-        };
-        clients = new DirectClients(iterations, services, new Workers(workers));
+        clients = new DirectClients(iterations, services, new Workers(workerThreads::start));
         loop.atTurnEnd(this::takeReplies);
     }
 
@@ -183,7 +179,7 @@ final class NodeClients {
 
     Session serve(Channel channel) {
         Session session = clients.serve(channel);
-        // A worker would wait for other nodes, and everybody with it.
+        // Each step of a worker switches real threads, so only forwarded reads and feeds read large keys there.
         session.state().staysOnLoop(true);
         return session;
     }

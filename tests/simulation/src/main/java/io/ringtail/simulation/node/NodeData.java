@@ -12,7 +12,6 @@ import io.ringtail.server.command.service.DataStatistics;
 import io.ringtail.server.command.service.LoopData;
 import io.ringtail.server.peer.PeerFaults;
 import io.ringtail.server.peer.PeerMetrics;
-import io.ringtail.simulation.world.SimulatedThread;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -63,13 +62,9 @@ final class NodeData implements DataSource, ClusterView {
         return Long.MAX_VALUE;
     }
 
-    /**
-     * Simulated threads can wait for other nodes. Other workers run on the world's thread and cannot: only commands of
-     * a node that is alone come to one.
-     */
     @Override
     public Execution workerExecution() {
-        return SimulatedThread.current() != null ? node.workerExecution() : Execution.alone(node.local(), true);
+        return node.workerExecution();
     }
 
     /** The loops are told by the {@link RunningNode}. */

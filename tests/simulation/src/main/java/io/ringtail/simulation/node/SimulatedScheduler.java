@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the long scripts and background commands of one life of a node on {@link SimulatedThread}s, and decides how long
+ * Runs the workers, or the long commands, of one life of a node on {@link SimulatedThread}s, and decides how long
  * they take: a script at its {@link ScriptPace}, and each of them a random time whenever it gets the processor.
  *
  * <p>Confined to the world's thread.
