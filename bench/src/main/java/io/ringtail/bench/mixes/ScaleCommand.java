@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +29,8 @@ import picocli.CommandLine.Option;
 public final class ScaleCommand extends Subcommand {
     private static final int MEMORY_LIMIT_MEGABYTES = 512;
     private static final int ANY_CORE = -1;
+    private static final int REAL_NODES_MAX = 30;
+    private static final int ROUNDS = 3;
     /** Every link is pinged in that time. */
     private static final int IDLE_SECONDS = 30;
 
@@ -40,6 +42,12 @@ public final class ScaleCommand extends Subcommand {
 
     @Option(names = "--clients", paramLabel = "COUNT", description = "connections to each node")
     private int clientsEach = 17;
+
+    @Option(
+            names = "--drivers",
+            paramLabel = "COUNT",
+            description = "threads for the clients at most; else one for each node")
+    private int driversMax = REAL_NODES_MAX;
 
     @Option(names = "--pipeline", paramLabel = "COUNT", split = ",", description = "operations sent at once; a list")
     private List<Integer> pipelines = List.of(1, 16);
@@ -81,9 +89,10 @@ public final class ScaleCommand extends Subcommand {
 
     @Override
     protected int run() throws IOException {
-        sizes.forEach(size -> requireWithin("--nodes", size, 3, isSimulated ? 200 : 30));
+        sizes.forEach(size -> requireWithin("--nodes", size, 3, isSimulated ? 200 : REAL_NODES_MAX));
         pipelines.forEach(pipeline -> requireWithin("--pipeline", pipeline, 1, 1024));
         requireWithin("--loops", loops, 1, 64);
+        requireWithin("--drivers", driversMax, 1, REAL_NODES_MAX);
         requireWithin("--clients", clientsEach, 1, 1000);
         requireWithin("--seconds", seconds, 0.01, 3600);
         requireWithin("--warmup-seconds", warmupSeconds, 0, 3600);
@@ -183,36 +192,48 @@ public final class ScaleCommand extends Subcommand {
      */
     private ScaleTrial measure(String name, SystemUnderTest system, List<ClientMode> modes, double warmup)
             throws IOException {
-        Map<String, ScaleTrial> trials = new HashMap<>();
+        Map<String, ScaleTrial> trials = new LinkedHashMap<>();
         for (String mix : mixes) {
             trials.put(
                     mix,
                     new ScaleTrial(
                             system,
                             Mix.withFills(mix, keysEach * system.servers().size()),
-                            clientsEach));
+                            clientsEach,
+                            driversMax));
         }
         progress(system.name() + " is filled");
         double stepSeconds = warmup / 2 / (mixes.size() * modes.size() * pipelines.size());
         for (int round = 0; round < 2 && warmup > 0; round++) {
-            for (ScaleTrial trial : trials.values()) {
-                for (ClientMode mode : modes) {
-                    for (int pipeline : pipelines) {
-                        ScaleTrial.Cost ignored = trial.run(mode, pipeline, stepSeconds);
-                    }
-                }
-            }
+            List<ScaleRow> ignored = round(name, trials, modes, stepSeconds);
         }
-        for (String mix : mixes) {
+        // A slow moment of the machine spoils only one measurement of a row.
+        List<List<ScaleRow>> rounds = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            rounds.add(round(name, trials, modes, seconds));
+        }
+        rows.addAll(ScaleRow.medians(rounds));
+        return Objects.requireNonNull(trials.get(mixes.getFirst()));
+    }
+
+    private List<ScaleRow> round(
+            String name, Map<String, ScaleTrial> trials, List<ClientMode> modes, double secondsEach)
+            throws IOException {
+        List<ScaleRow> measured = new ArrayList<>();
+        for (Map.Entry<String, ScaleTrial> entry : trials.entrySet()) {
+            ScaleTrial trial = entry.getValue();
             for (ClientMode mode : modes) {
                 for (int pipeline : pipelines) {
-                    ScaleTrial.Cost cost =
-                            Objects.requireNonNull(trials.get(mix)).median(mode, pipeline, seconds);
-                    rows.add(new ScaleRow(
-                            name, mix, mode, pipeline, system.servers().size(), cost));
+                    measured.add(new ScaleRow(
+                            name,
+                            entry.getKey(),
+                            mode,
+                            pipeline,
+                            trial.nodeCount(),
+                            trial.run(mode, pipeline, secondsEach)));
                 }
             }
         }
-        return Objects.requireNonNull(trials.get(mixes.getFirst()));
+        return measured;
     }
 }

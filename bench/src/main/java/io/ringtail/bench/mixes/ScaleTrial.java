@@ -10,15 +10,24 @@ import io.ringtail.bench.mixes.MixClient.Waiting;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.server.local.Polling;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/** One mix on a cluster of processes, with clients that grow with its nodes. Confined to the driver's thread. */
+/**
+ * One mix on a cluster of processes, with clients that grow with its nodes. Confined to one thread.
+ *
+ * <p>The threads that drive the clients grow too. On shared cores, a single thread gets less time with each further
+ * node. Requests then wait in that thread, and the nodes of a large cluster get them one by one.
+ */
 final class ScaleTrial {
     private static final int FILL_PIPELINE = 16;
     private static final int REPEATS = 3;
@@ -36,13 +45,15 @@ final class ScaleTrial {
     private final SystemUnderTest system;
     private final Mix mix;
     private final int clients;
+    private final int drivers;
     private final int[] masterPorts;
     private final List<BitSet> slots;
     private final Draws draws = new Draws(1, System::currentTimeMillis);
     private final ErrorTally errors = new ErrorTally();
 
     /** Fills the system. */
-    ScaleTrial(SystemUnderTest system, Mix mix, int clientsEach) throws IOException {
+    ScaleTrial(SystemUnderTest system, Mix mix, int clientsEach, int driversMax) throws IOException {
+        drivers = Math.min(driversMax, system.servers().size());
         this.system = system;
         this.mix = mix;
         clients = clientsEach * system.servers().size();
@@ -67,31 +78,59 @@ final class ScaleTrial {
         errors.requireNone(system.name());
     }
 
-    Cost median(ClientMode mode, int pipeline, double seconds) throws IOException {
-        List<Cost> costs = new ArrayList<>();
-        for (int i = 0; i < REPEATS; i++) {
-            costs.add(run(mode, pipeline, seconds));
-        }
-        costs.sort(Comparator.comparingDouble(Cost::cpuMicros));
-        return costs.get(REPEATS / 2);
+    int nodeCount() {
+        return system.servers().size();
     }
 
     Cost run(ClientMode mode, int pipeline, double seconds) throws IOException {
-        Waiting waiting = system.replicasAwaited() > 0 ? Waiting.AFTER_EACH_WRITE : Waiting.NEVER;
+
         double compilersBefore = system.compilerSeconds();
         List<Double> before = workSeconds();
-        long count = LoadGenerator.run(
-                        mode == ClientMode.CLUSTER ? masterPorts : system.ports(),
-                        new Extent(clients, pipeline, Long.MAX_VALUE, seconds),
-                        client -> new MixClient(mix.operations(), pipeline, waiting, draws, errors)
-                                .onlyIn(mode == ClientMode.CLUSTER ? slots.get(client % slots.size()) : null))
-                .requests();
-        errors.requireNone(system.name());
+        long count = drive(mode, pipeline, seconds);
         List<Double> worked = workSince(before);
         double sum = worked.stream().mapToDouble(Double::doubleValue).sum();
         double compiled = system.compilerSeconds() - compilersBefore;
         return new Cost(
                 1e6 * sum / count, 1e6 * Collections.max(worked) / count, compiled / (sum + compiled), count / seconds);
+    }
+
+    /** Returns the operations of all drivers. */
+    private long drive(ClientMode mode, int pipeline, double seconds) throws IOException {
+        try (ExecutorService threads = Executors.newFixedThreadPool(drivers)) {
+            long count = 0;
+            for (Future<Long> ofDriver : threads.invokeAll(IntStream.range(0, drivers)
+                    .mapToObj(index -> driver(index, mode, pipeline, seconds))
+                    .toList())) {
+                count += ofDriver.get();
+            }
+            return count;
+        } catch (ExecutionException e) {
+            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the load was interrupted", e);
+        }
+    }
+
+    private Callable<Long> driver(int index, ClientMode mode, int pipeline, double seconds) {
+        Waiting waiting = system.replicasAwaited() > 0 ? Waiting.AFTER_EACH_WRITE : Waiting.NEVER;
+        int[] ports = mode == ClientMode.CLUSTER ? masterPorts : system.ports();
+        int[] nodes = IntStream.range(0, clients)
+                .filter(client -> client % drivers == index)
+                .map(client -> client % ports.length)
+                .toArray();
+        Draws ownDraws = new Draws(draws.below(Long.MAX_VALUE), System::currentTimeMillis);
+        return () -> {
+            ErrorTally ownErrors = new ErrorTally();
+            long count = LoadGenerator.run(
+                            IntStream.of(nodes).map(node -> ports[node]).toArray(),
+                            new Extent(nodes.length, pipeline, Long.MAX_VALUE, seconds),
+                            client -> new MixClient(mix.operations(), pipeline, waiting, ownDraws, ownErrors)
+                                    .onlyIn(mode == ClientMode.CLUSTER ? slots.get(nodes[client]) : null))
+                    .requests();
+            ownErrors.requireNone(system.name());
+            return count;
+        };
     }
 
     /**

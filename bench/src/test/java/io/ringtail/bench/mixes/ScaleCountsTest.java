@@ -19,8 +19,6 @@ final class ScaleCountsTest {
     private static final int CLIENTS_EACH = 17;
     private static final Map<Integer, Double> SOCKET_WRITES_MAX = Map.of(1, 0.7, 16, 0.1);
     private static final double FURTHER_WRITES_OF_PLAIN_MAX = 2.5;
-    /** Long turns make replicas late, and the last hedge of a read is a quorum. */
-    private static final double HEDGED_FETCHES_MAX = 1e-4;
 
     private final Map<List<Object>, Double> loggedByThree = new HashMap<>();
 
@@ -79,7 +77,7 @@ final class ScaleCountsTest {
                 .isLessThanOrEqualTo(FURTHER_WRITES_OF_PLAIN_MAX);
         double ofThree = loggedByThree.computeIfAbsent(List.of(mix, pipeline), _ -> direct.loggedBytes());
         assertThat(direct.loggedBytes()).as(row).isLessThanOrEqualTo(1.2 * ofThree);
-        assertThat(plain.fetches()).as(row).isLessThanOrEqualTo(pipeline == 1 ? 0 : HEDGED_FETCHES_MAX);
+        assertThat(plain.fetches()).as(row).isZero();
         assertThat(List.of(direct.busiestNode(), plain.busiestNode())).as(row).allMatch(busiest -> busiest <= 1.15);
     }
 }

@@ -99,12 +99,14 @@ public final class PrimaryChanges {
             @Nullable Lead last, Shards.Seat seat, @Nullable Claim claim, Set<Long> reached, long nowNanos) {
         boolean isElectable = everReached.size() == reached.size()
                 || seat.council().hasMajority(id -> reached.contains(id) || !everReached.contains(id));
-        return last != null
+        // The new claim and council are kept even if they are equal, so the next look compares only references.
+        long untilNanos = last != null
                         && last.isElectable == isElectable
                         && Objects.equals(last.claim, claim)
                         && last.council.equals(seat.council())
-                ? last
-                : new Lead(claim, seat.council(), isElectable, nowNanos + changeNanos);
+                ? last.untilNanos
+                : nowNanos + changeNanos;
+        return new Lead(claim, seat.council(), isElectable, untilNanos);
     }
 
     /** The ids of a shard's replicas in their order, without those that only receive it. */

@@ -2,8 +2,8 @@ package io.ringtail.cluster.topology;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,20 +86,22 @@ record Teams(List<List<Long>> followers, @Nullable Plan plan) {
 
     /** @param clockwise begins with the owner */
     private static int[] teamFirst(Map<Long, Integer> indexes, List<Long> followers, int[] clockwise) {
-        int[] list = new int[PreferenceSweep.MEMBERS_MAX];
-        BitSet listed = new BitSet();
-        int count = 0;
-        for (int i = 0; i < followers.size() + clockwise.length && count < list.length; i++) {
-            boolean isFollower = i > 0 && i <= followers.size();
-            int member = isFollower
-                    ? Objects.requireNonNull(indexes.get(followers.get(i - 1)))
-                    : clockwise[Math.max(0, i - followers.size())];
-            if (!listed.get(member)) {
-                listed.set(member);
-                list[count++] = member;
+        int[] list = Arrays.copyOf(clockwise, clockwise.length + followers.size());
+        int count = clockwise.length;
+        int seat = 1;
+        for (Long id : followers) {
+            int follower = Objects.requireNonNull(indexes.get(id));
+            int place = 0;
+            while (place < count && list[place] != follower) {
+                place++;
+            }
+            if (place >= seat) {
+                System.arraycopy(list, seat, list, seat + 1, place - seat);
+                list[seat++] = follower;
+                count = Math.max(count, place + 1);
             }
         }
-        return Arrays.copyOf(list, count);
+        return Arrays.copyOf(list, Math.min(count, PreferenceSweep.MEMBERS_MAX));
     }
 
     Teams withPlan(@Nullable Plan other) {
@@ -142,7 +144,9 @@ record Teams(List<List<Long>> followers, @Nullable Plan plan) {
             if (teams.size() != partitions) {
                 throw new IllegalArgumentException(teams.size() + " teams for " + partitions + " partitions");
             }
-            Set.copyOf(teams).forEach(team -> check(team, isOnRing));
+            // Most partitions share the list of their team.
+            Set<List<Long>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+            teams.stream().filter(distinct::add).forEach(team -> check(team, isOnRing));
         }
     }
 

@@ -258,7 +258,7 @@ final class Confirmations {
         @Override
         protected void hedge() {
             // The member is late now, so the reads ask another replica when they run again, or at last a quorum.
-            doubtRest(isLastResort ? ReadGroup::unanswered : ReadGroup::late);
+            doubtRest(ReadGroup::late);
         }
 
         @Override

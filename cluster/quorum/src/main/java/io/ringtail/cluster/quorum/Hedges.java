@@ -18,7 +18,7 @@ public final class Hedges {
     public abstract class Asked implements Calls.Callback {
         final long memberId;
         /** A member that is late already is asked only if no other is punctual. So it gets more time. */
-        final boolean isLastResort;
+        private final boolean isLastResort;
         private final long sentNanos = loop.nanoTime();
         private boolean hedged;
         private boolean ended;

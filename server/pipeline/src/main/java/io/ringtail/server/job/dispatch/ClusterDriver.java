@@ -55,9 +55,10 @@ record ClusterDriver(
         if (execution.mayBlock() || job.client().isPlaced() || !job.isBriefRead()) {
             return false;
         }
+        boolean isProxied = job.findings().has(Finding.PROXIED);
         return job.findings().has(Finding.OUTRUN)
-                ? JobRoutes.suitsGroup(job) && routes.isLedHere(job)
-                : job.findings().has(Finding.PROXIED) && isReadOfBusySlot(job);
+                ? JobRoutes.suitsGroup(job) && (isProxied || routes.isLedHere(job))
+                : isProxied && isReadOfBusySlot(job);
     }
 
     private boolean isReadOfBusySlot(Job job) {
