@@ -27,7 +27,7 @@ class LeaderRulesTest {
         "BLIND_WRITE_UNLED, 9003",
         "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
-        "LEADER_READS_ALONE, 10",
+        "LEADER_READS_ALONE, 15",
         "OLD_TERM_ACCEPTED, 171",
         "STORED_BEFORE_COMMITTED, 17",
         "UNKNOWN_WRITE_REPEATED, 56"

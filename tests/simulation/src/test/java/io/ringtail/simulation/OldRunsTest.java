@@ -29,6 +29,13 @@ final class OldRunsTest {
     }
 
     @Test
+    void aTransactionEndsAlthoughItsTreesAreDroppedBetweenTheStepsOfTheirReplays() {
+        SimulationResult result = new OldRuns().run(4249, SimulationOptions.DEFAULT.withNodes(4));
+
+        assertThat(result.isGood()).as(result::report).isTrue();
+    }
+
+    @Test
     void aSeedIsAHistory() {
         assertThat(new OldRuns().run(2, SimulationOptions.DEFAULT).traceHash())
                 .isEqualTo(new OldRuns().run(2, SimulationOptions.DEFAULT).traceHash());
@@ -37,9 +44,9 @@ final class OldRunsTest {
     @ParameterizedTest
     @CsvSource({
         "LIFE_WITHOUT_FLOOR, KeysMatchModel, 23",
-        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 123",
-        "TREE_OUTLIVES_PARTITION, KeysMatchModel, 15",
-        "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 34",
+        "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 23",
+        "TREE_OUTLIVES_PARTITION, KeysMatchModel, 29",
+        "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 18",
         "OLD_COPY_BELIEVED, KeysMatchModel, 62"
     })
     void aFlawThatOnlyAgeShowsIsFoundInTheData(Flaw flaw, String checker, long knownSeed) {

@@ -221,6 +221,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         if (handle.isReplaying() || bytes > limits.shortBytes()) {
             rules.maybeTakeLock(key, limits.isLong(chain));
         }
+        int count = limits.replayedCount();
         if (!handle.isReplaying()) {
             List<Delta> deltas = reader.behind(key, chain, handle.tip(), bytes);
             if (deltas == null) {
@@ -228,8 +229,10 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
                 return;
             }
             handle.beginReplay(deltas, chain, header.head().summary());
+            // A job of several trees may lose one resident whenever it pauses for another, and would never end.
+            count = rules.mayReplayInSteps() ? count : Integer.MAX_VALUE;
         }
-        if (!handle.replay(limits.replayedCount())) {
+        if (!handle.replay(count)) {
             // Other clients of the loop have their turn before the next step.
             throw Pause.BUSY.restart();
         }

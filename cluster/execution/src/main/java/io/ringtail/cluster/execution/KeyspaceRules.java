@@ -71,6 +71,11 @@ final class KeyspaceRules implements ChainRules, InodeRules {
         }
     }
 
+    @Override
+    public boolean mayReplayInSteps() {
+        return context.client().findings().replaysInSteps();
+    }
+
     /** A read at a weak level gets the lock of any replica. */
     private boolean mayGetLock(Key key, boolean awaitsLeader) {
         ShardLoop at = Objects.requireNonNull(peers).leaders().at;

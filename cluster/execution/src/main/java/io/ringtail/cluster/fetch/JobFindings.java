@@ -21,6 +21,7 @@ public final class JobFindings {
     private static final int RETRIES_MAX = 2000;
 
     private static final int MEMORY_RETRIES_MAX = 40;
+    private static final int STEPWISE_REPLAYS_MAX = 16;
     private static final int MEMORY_RETRY_MILLIS = 50;
     private static final int LEADER_RETRY_MILLIS = 5;
 
@@ -67,6 +68,7 @@ public final class JobFindings {
     private int fetchedPages;
     private int retries;
     private int memoryRetries;
+    private int replays;
     /** Until when the job waits for a leader; 0 before it has had to. */
     private long leaderDueNanos;
 
@@ -82,6 +84,7 @@ public final class JobFindings {
         fetchedPages = 0;
         retries = 0;
         memoryRetries = 0;
+        replays = 0;
         leaderDueNanos = 0;
         extraMillis = 0;
         scripts = null;
@@ -157,6 +160,11 @@ public final class JobFindings {
             leaderDueNanos = nowNanos + patienceNanos;
         }
         return nowNanos - leaderDueNanos < 0;
+    }
+
+    /** Counts a replay of a chain that the job has begun. Returns false when there have been too many. */
+    public boolean replaysInSteps() {
+        return ++replays <= STEPWISE_REPLAYS_MAX;
     }
 
     public long retryMillis() {

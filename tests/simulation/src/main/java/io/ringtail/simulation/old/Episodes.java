@@ -344,10 +344,11 @@ final class Episodes {
         requester.writeBeside(cluster.node(drawNode()), isWorking::get);
         for (int i = 0; i < BACKED_UP_EDITS; i++) {
             long fromMillis = cluster.nowMillis();
+            int resetsBefore = client.resetCount();
             KeyModel before = client.model();
             Edit edit = drawEdit();
             apply(edit, edit.commands().size() > 1 && random.nextBoolean() ? edit.script(true) : edit.transaction());
-            if (!client.model().equals(edit.result())) {
+            if (client.resetCount() > resetsBefore || !client.model().equals(edit.result())) {
                 // The edit has met an expiry or has failed, so the states in between are not known.
                 break;
             }

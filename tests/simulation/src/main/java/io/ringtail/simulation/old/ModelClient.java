@@ -25,6 +25,7 @@ final class ModelClient {
     private final Requester requester;
     private final Journal journal;
     private KeyModel model = KeyModel.EMPTY;
+    private int resetCount;
 
     ModelClient(AgingCluster cluster, Requester requester, Journal journal) {
         this.cluster = cluster;
@@ -34,6 +35,11 @@ final class ModelClient {
 
     KeyModel model() {
         return model;
+    }
+
+    /** How often keys in an unknown state were overwritten and deleted. */
+    int resetCount() {
+        return resetCount;
     }
 
     /**
@@ -81,6 +87,7 @@ final class ModelClient {
             return isDeleted;
         });
         model = model.without(keys);
+        resetCount++;
     }
 
     private List<String> send(int index, List<String> keys, List<String> requests) {
