@@ -126,9 +126,18 @@ final class ChainRulesTest {
         });
     }
 
+    /** Whether the flaw does harm depends on where the story falls between the timers of the nodes. */
     @Test
     void aStepOfACheckpointThatWasVoidIsMadeAgain() {
-        needs(Flaw.ROOT_BEFORE_PAGES, (stage, list) -> {
+        List<Integer> delaysMillis = List.of(0, 250, 500, 750);
+
+        assertThat(delaysMillis).allMatch(delay -> survivesVoidStep(Set.of(), delay));
+        assertThat(delaysMillis).anyMatch(delay -> !survivesVoidStep(Set.of(Flaw.ROOT_BEFORE_PAGES), delay));
+    }
+
+    private static boolean survivesVoidStep(Set<Flaw> flaws, int delayMillis) {
+        return play(flaws, (stage, list) -> {
+            stage.pass(delayMillis);
             touchLeaves(stage, list);
             assertThat(step(stage, list)).as("more steps follow").isEqualTo("1");
             loseEntry(stage, "RT.CHECKPOINT " + list + " 0 " + Long.MAX_VALUE);
