@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,15 +20,23 @@ import java.util.stream.IntStream;
  * Works out the team of each partition after the members have changed. Equal arguments give equal answers on every
  * node. Members are indexes into the list of those that stay. Confined to one call of {@link #plan}.
  *
- * <p>With equal weights and racks the teams form a chain: each member is followed by the next two. A newcomer steps into
+ * <p>Equal members without racks form a chain of teams: each member is followed by the next two. A newcomer steps into
  * the chain, and takes a few partitions from every owner. So it copies its own share, and two thirds of a share go to
  * its followers. In return a member shares data with only four others.
  *
  * <p>Unequal weights or racks split teams, and each change splits some more. To merge them takes further copies. So
- * they are merged only when that saves a quarter of them, and copies at most one more share.
+ * they are merged only when that saves a quarter of them, and copies at most one more share. Where weights differ or
+ * members share racks, a join takes the plan with the fewest replica sets that copies no more than a chain would.
+ * A {@link SeatTakeover} offers one that copies only to the newcomers.
  */
 final class TeamPlanner {
+    /** What a join may copy, in shares of its newcomers. The chain needs five thirds. */
+    private static final double JOIN_SHARES_MAX = 1.7;
+
+    private static final double UNEVENNESS_MAX = 0.1;
+
     private final List<List<Integer>> before;
+    private final List<Member> members;
     private final int[] weights;
     private final int[] racks;
     private final int[] owners;
@@ -36,21 +45,24 @@ final class TeamPlanner {
     private final int[] order;
 
     private final int size;
+    private final RackTurns turns;
 
     /** By owner, the team that most of its partitions have had. */
     private final Map<Integer, List<Integer>> usual = new HashMap<>();
 
     private TeamPlanner(List<List<Integer>> before, List<Member> members, int sizeMax) {
         this.before = before;
+        this.members = members;
         weights = members.stream().mapToInt(Member::weight).toArray();
         racks = OwnerShares.racks(members);
-        int[] all = racksInTurn(IntStream.range(0, weights.length).toArray());
+        int[] all = racksInTurn();
         owners = OwnerRuns.reassign(
                 before.stream().mapToInt(team -> seat(team, 0)).toArray(), weights, all);
         BitSet owning = new BitSet();
         Arrays.stream(owners).forEach(owning::set);
         order = Arrays.stream(all).filter(owning::get).toArray();
         size = Math.min(sizeMax, order.length);
+        turns = new RackTurns(racks, order);
         Map<List<Integer>, Integer> counts = new LinkedHashMap<>();
         before.stream().filter(team -> seat(team, 0) != VACANT).forEach(team -> counts.merge(team, 1, Integer::sum));
         counts.forEach((team, count) ->
@@ -64,13 +76,116 @@ final class TeamPlanner {
      * @return by partition, the owner and its followers
      */
     static List<List<Integer>> plan(List<List<Integer>> before, List<Member> members, int sizeMax) {
-        TeamPlanner planner = new TeamPlanner(before, members, sizeMax);
-        List<List<Integer>> merged = planner.plan(Start.ONE_TEAM_EACH);
-        List<List<Integer>> kept = planner.plan(Start.TEAMS_AS_THEY_ARE);
-        long share = (long) before.size() * planner.size / planner.order.length;
-        long further = planner.copies(merged) - planner.copies(kept);
-        boolean isTidier = count(merged) == planner.order.length || 4 * count(merged) <= 3 * count(kept);
-        return (isTidier ? further <= share : further < 0) ? merged : kept;
+        return new TeamPlanner(before, members, sizeMax).best();
+    }
+
+    private List<List<Integer>> best() {
+        List<List<Integer>> merged = evened(plan(Start.ONE_TEAM_EACH));
+        List<List<Integer>> kept = evened(plan(Start.TEAMS_AS_THEY_ARE));
+        int[] newcomers = newcomers();
+        if (newcomers.length == 0 || suitsChain()) {
+            return isWorthMerging(merged, kept) ? merged : kept;
+        }
+        List<List<Integer>> frugal = evened(withSeatsFor(newcomers, before));
+        if (turns.rackCount() == size && excess(frugal, newcomers) == 0) {
+            // Another plan may have fewer teams now, but with this one the next newcomers complete a team.
+            return frugal;
+        }
+        return Collections.min(
+                List.of(merged, frugal, kept),
+                Comparator.comparing(this::isUneven)
+                        .thenComparingDouble(plan -> excess(plan, newcomers))
+                        .thenComparingLong(TeamPlanner::replicaSetsOfOwners));
+    }
+
+    /** Seats are filled one by one, so the last may not suffice for the racks that a team still lacks. */
+    private List<List<Integer>> evened(List<List<Integer>> plan) {
+        if (!isUneven(plan)) {
+            return plan;
+        }
+        double[] fair = fair(size);
+        int[] loads = loads(plan);
+        List<List<Integer>> mended = withSeatsFor(
+                Arrays.stream(order)
+                        .filter(member -> loads[member] < fair[member])
+                        .toArray(),
+                plan);
+        return isUneven(mended) ? plan : mended;
+    }
+
+    private boolean isUneven(List<List<Integer>> plan) {
+        double[] fair = fair(size);
+        int[] loads = loads(plan);
+        return Arrays.stream(order)
+                .anyMatch(member ->
+                        Math.abs(loads[member] - fair[member]) > Math.max(size, UNEVENNESS_MAX * fair[member]));
+    }
+
+    private int[] loads(List<List<Integer>> teams) {
+        int[] loads = new int[weights.length];
+        teams.forEach(team -> team.forEach(member -> loads[member]++));
+        return loads;
+    }
+
+    private boolean suitsChain() {
+        return turns.rackCount() == order.length
+                && Arrays.stream(weights).distinct().count() == 1;
+    }
+
+    private boolean isWorthMerging(List<List<Integer>> merged, List<List<Integer>> kept) {
+        long share = (long) before.size() * size / order.length;
+        long further = copies(merged) - copies(kept);
+        boolean isTidier = count(merged) == order.length || 4 * count(merged) <= 3 * count(kept);
+        return isTidier ? further <= share : further < 0;
+    }
+
+    /** The owners that hold nothing yet. None if seats fall vacant, so that the change is more than a join. */
+    private int[] newcomers() {
+        Set<Integer> owning = Arrays.stream(order).boxed().collect(Collectors.toSet());
+        if (!before.stream().allMatch(team -> team.size() == size && owning.containsAll(team))) {
+            return new int[0];
+        }
+        int[] loads = loads(before);
+        return Arrays.stream(order).filter(member -> loads[member] == 0).toArray();
+    }
+
+    /** Other members copy only what it takes beyond that to give each its share. */
+    private List<List<Integer>> withSeatsFor(int[] takers, List<List<Integer>> start) {
+        List<List<Integer>> teams = new ArrayList<>(start);
+        Arrays.stream(takers).forEach(new SeatTakeover(teams, turns, fair(size))::admit);
+        int[] owned = new int[weights.length];
+        Arrays.stream(owners).forEach(owner -> owned[owner]++);
+        for (int seat = 0; seat < size - 1; seat++) {
+            int[] shares = seat == 0
+                    ? owned
+                    : Arrays.stream(fair(seat + 1))
+                            .mapToInt(share -> (int) Math.round(share))
+                            .toArray();
+            new SeatExchange(teams, seat, turns, shares).evenOut();
+        }
+        return new TeamPlanner(teams, members, size).plan(Start.TEAMS_AS_THEY_ARE);
+    }
+
+    /** How many more partitions a plan copies than a join may. */
+    private double excess(List<List<Integer>> plan, int[] newcomers) {
+        double[] fair = fair(size);
+        int[] loads = loads(plan);
+        double shares = Arrays.stream(newcomers)
+                .mapToDouble(member -> Math.min(fair[member], loads[member]))
+                .sum();
+        return Math.max(0, copies(plan) - JOIN_SHARES_MAX * shares);
+    }
+
+    private static long replicaSetsOfOwners(List<List<Integer>> teams) {
+        return teams.stream()
+                .distinct()
+                .map(team -> Map.entry(team.getFirst(), Set.copyOf(team)))
+                .distinct()
+                .count();
+    }
+
+    private double[] fair(int replicas) {
+        return ReplicaLoads.fair(owners, racks, weights, replicas);
     }
 
     private enum Start {
@@ -97,9 +212,9 @@ final class TeamPlanner {
     }
 
     /** Spreads the members of each rack evenly over the order. */
-    private int[] racksInTurn(int[] members) {
+    private int[] racksInTurn() {
         Map<Integer, List<Integer>> byRack = new HashMap<>();
-        Arrays.stream(members)
+        IntStream.range(0, racks.length)
                 .forEach(member -> byRack.computeIfAbsent(racks[member], _ -> new ArrayList<>())
                         .add(member));
         double[] position = new double[racks.length];
@@ -110,7 +225,7 @@ final class TeamPlanner {
                 firstOfRack[rack.get(i)] = rack.getFirst();
             }
         }
-        return Arrays.stream(members)
+        return IntStream.range(0, racks.length)
                 .boxed()
                 .sorted(Comparator.<Integer>comparingDouble(member -> position[member])
                         .thenComparingInt(member -> firstOfRack[member]))
@@ -127,8 +242,7 @@ final class TeamPlanner {
             if (start == Start.ONE_TEAM_EACH && seat > 1) {
                 followChain(teams, seat);
             }
-            double[] fair = ReplicaLoads.fair(owners, racks, weights, seat + 1);
-            new TeamSeats(teams, seat, order, racks, fair).fill();
+            new TeamSeats(teams, seat, order, turns, fair(seat + 1)).fill();
         }
         return dealPartitions(teams);
     }
@@ -141,9 +255,9 @@ final class TeamPlanner {
             boolean stays = start == Start.TEAMS_AS_THEY_ARE && seat(before.get(partition), 0) == owner;
             List<Integer> old = stays ? before.get(partition) : usual.getOrDefault(owner, List.of(owner));
             teams.computeIfAbsent(old, _ -> {
-                        int[] members = new int[size];
-                        members[0] = owner;
-                        return new Team(members, old, 0);
+                        int[] seats = new int[size];
+                        seats[0] = owner;
+                        return new Team(seats, old, 0);
                     })
                     .partitions++;
         }

@@ -52,8 +52,7 @@ final class TeamSeats {
     private final int seat;
     private final int[] order;
     private final int[] placeInOrder;
-    private final int[] racks;
-    private final Map<Integer, Integer> rackSizes = new HashMap<>();
+    private final RackTurns turns;
 
     /** Of each member, how many partitions it lacks; negative when it has too many. */
     private final double[] lack;
@@ -65,15 +64,14 @@ final class TeamSeats {
      * @param order the members that own anything
      * @param fair of each member, its share of {@code seat + 1} replicas
      */
-    TeamSeats(List<Team> teams, int seat, int[] order, int[] racks, double[] fair) {
+    TeamSeats(List<Team> teams, int seat, int[] order, RackTurns turns, double[] fair) {
         this.teams = teams;
         this.seat = seat;
         this.order = order;
-        this.racks = racks;
-        placeInOrder = new int[racks.length];
+        this.turns = turns;
+        placeInOrder = new int[fair.length];
         for (int place = 0; place < order.length; place++) {
             placeInOrder[order[place]] = place;
-            rackSizes.merge(racks[order[place]], 1, Integer::sum);
         }
         lack = fair.clone();
         // Each seat may be off by one partition, because owners have whole numbers of them.
@@ -102,27 +100,8 @@ final class TeamSeats {
         }
     }
 
-    /** Racks take turns: a rack gets a further replica only when no rack with free members has fewer. */
     private IntPredicate mayTake(Team team) {
-        Map<Integer, Integer> used = new HashMap<>();
-        Arrays.stream(team.members, 0, seat).forEach(member -> used.merge(racks[member], 1, Integer::sum));
-        int fewest = used.size() < rackSizes.size()
-                ? 0
-                : used.entrySet().stream()
-                        .filter(rack -> rack.getValue() < rackSizes.getOrDefault(rack.getKey(), 0))
-                        .mapToInt(Map.Entry::getValue)
-                        .min()
-                        .orElseThrow();
-        return member -> {
-            int inRack = 0;
-            for (int i = 0; i < seat; i++) {
-                if (team.members[i] == member) {
-                    return false;
-                }
-                inRack += racks[team.members[i]] == racks[member] ? 1 : 0;
-            }
-            return inRack <= fewest;
-        };
+        return turns.mayTake(team.members, seat);
     }
 
     private void fillVacancy(Team team) {
@@ -251,9 +230,16 @@ final class TeamSeats {
         return List.of();
     }
 
-    /** First those that need no copy. Then the next members in the order, so the teams of a new cluster form a chain. */
+    /**
+     * First those that need no copy. Then the next members in the order, so the teams of a new cluster form a chain.
+     * Where each rack has a seat in every team, the chain closes after each round of the racks: later joins can keep
+     * such teams, and would split a long chain.
+     */
     private int[] takers(Team team) {
-        int first = placeInOrder[team.members[seat - 1]];
+        int previous = placeInOrder[team.members[seat - 1]];
+        int size = team.members.length;
+        boolean endsRound = turns.rackCount() == size && (previous + 1) % size == 0;
+        int first = endsRound ? previous - size : previous;
         return IntStream.concat(
                         team.before.stream().mapToInt(Integer::intValue).filter(this::ownsAny),
                         IntStream.rangeClosed(1, order.length).map(step -> order[(first + step) % order.length]))

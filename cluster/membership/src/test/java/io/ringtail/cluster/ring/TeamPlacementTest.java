@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,7 +114,7 @@ final class TeamPlacementTest {
 
     /** The digits are the racks of the members in turn. */
     @ParameterizedTest
-    @CsvSource({"'', 3", "012, 1", "012, 2", "001021, 1", "01234, 2"})
+    @CsvSource({"'', 3", "012, 1", "012, 2", "001021, 1", "0123, 1", "01234, 2"})
     void unequalRacksAndWeightsAreEvenAndAReplacementCopiesOnlyItsShare(String racks, int weightMax) {
         List<Member> members = IntStream.range(0, 20)
                 .mapToObj(i -> member(
@@ -130,6 +131,9 @@ final class TeamPlacementTest {
                     .forEach((id, load) -> assertThat((double) load)
                             .as("seed %d", seed)
                             .isCloseTo(fair[cluster.topology.indexOf(id)], withinPercentage(10)));
+            assertThat((double) cluster.copies)
+                    .as("seed %d", seed)
+                    .isLessThanOrEqualTo(1.7 * fair[cluster.topology.indexOf(newcomer.id())]);
             assertThat(cluster.replicas())
                     .allMatch(team -> racks.isEmpty()
                             || team.stream().map(Member::rack).distinct().count() == REPLICAS);
@@ -140,6 +144,48 @@ final class TeamPlacementTest {
         cluster.admit(List.of(heir));
         cluster.remove(old.id(), heir.id());
         assertThat(cluster.copies).as("seed %d", seed).isEqualTo(held);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 6, 9})
+    void nodesThatJoinThreeRacksInTurnCopyLittleAndLeaveEachOwnerOneReplicaSet(int founders) {
+        TeamedCluster cluster = TeamedCluster.of(member(1, "r0", ""), PARTITIONS, List.of(Keyspace.DEFAULT));
+        cluster.admit(IntStream.range(1, founders)
+                .mapToObj(i -> member(1, "r" + i % 3, ""))
+                .toList());
+        cluster.topology = cluster.topology.regrouped().placed();
+        for (int size = founders + 1; size <= 21; size++) {
+            Member newcomer = member(1, "r" + (size - 1) % 3, "");
+            cluster.join(newcomer);
+            assertThat((double) cluster.copies)
+                    .as("%d members, seed %d", size, seed)
+                    .isLessThanOrEqualTo(1.7 * cluster.loads(Keyspace.DEFAULT).getOrDefault(newcomer.id(), 0));
+            if (size % 3 == 0) {
+                assertThat(cluster.replicas().stream()
+                                .map(team -> List.of(team.getFirst().id(), Set.copyOf(team)))
+                                .distinct()
+                                .count())
+                        .as("seed %d", seed)
+                        .isEqualTo(size);
+                assertEven(cluster, Keyspace.DEFAULT, size);
+            }
+        }
+    }
+
+    /** Among six members in four racks, two racks need a seat in every team. */
+    @Test
+    void fourRacksStayEvenWhileMembersComeAndGo() {
+        for (int run = 0; run < 12; run++) {
+            List<Member> members = IntStream.range(0, 8)
+                    .mapToObj(i -> member(1, "r" + i % 4, ""))
+                    .toList();
+            TeamedCluster cluster = TeamedCluster.of(members.getFirst(), PARTITIONS, List.of(Keyspace.DEFAULT));
+            members.subList(1, 6).forEach(cluster::join);
+            assertEven(cluster, Keyspace.DEFAULT, 6);
+            members.subList(6, 8).forEach(cluster::join);
+            members.subList(0, 2).forEach(member -> cluster.remove(member.id(), 0));
+            assertEven(cluster, Keyspace.DEFAULT, 6);
+        }
     }
 
     private TeamedCluster clockwise(int size) {
