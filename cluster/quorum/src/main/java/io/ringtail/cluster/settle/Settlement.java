@@ -70,7 +70,8 @@ public final class Settlement implements Books {
      * @param allNote whether all members note on their disks that they are whole, which older versions do not
      * @param horizons those that the members have noted
      */
-    private record Heard(long closedByAll, long wholeByAll, boolean allNote, LongSummaryStatistics horizons) {}
+    private record Heard(
+            long closedByAll, InferredHorizon.Reports reports, boolean allNote, LongSummaryStatistics horizons) {}
 
     /** Through which time all members of an epoch had closed their books. */
     private record ClosedByAll(long epoch, long hlc) {}
@@ -85,6 +86,7 @@ public final class Settlement implements Books {
     private final Runnable whenSettled;
     private final long graceMillis;
     private final StoreListener listener;
+    private final InferredHorizon inferredHorizon = new InferredHorizon();
 
     private @Nullable Ring ring;
     /** By partition, the members that keep it: their ids, ascending. */
@@ -425,15 +427,15 @@ public final class Settlement implements Books {
         }
         Heard heard = heard(now);
         closedByAll = new ClosedByAll(now.epoch(), heard.closedByAll);
-        hasForcedReplicas &= heard.wholeByAll == 0;
+        long least = heard.reports.wholeByAll();
+        hasForcedReplicas &= least == 0;
         if (!hasForcedReplicas) {
-            times.horizon(Math.max(times.horizon(), Math.max(heard.wholeByAll, heard.horizons.getMax())));
+            times.horizon(Math.max(times.horizon(), Math.max(least, heard.horizons.getMax())));
         }
-        long least = heard.wholeByAll;
         if (heard.allNote && least != 0) {
             heardOf(new Horizon(least, now.epoch()));
-            least = Math.min(least, heard.horizons.getMin());
         }
+        least = Math.min(least, heard.allNote ? heard.horizons.getMin() : inferredHorizon.advance(heard.reports));
         SettledTimes.ByPartition known = times.byPartition();
         long[] settled = null;
         for (int partition = 0; partition < keepers.length; partition++) {
@@ -465,18 +467,22 @@ public final class Settlement implements Books {
         long[] closedOf = new long[members.size()];
         long[] horizonOf = new long[members.size()];
         boolean allNote = true;
+        long incarnations = 0;
         for (MemberState state : states.get()) {
             int index = now.topology().indexOf(state.id());
             if (index >= 0) {
                 Settled told = state.id() == selfId ? said() : state.report().settled();
                 closedOf[index] = told.closed();
                 horizonOf[index] = told.horizon();
+                incarnations += state.incarnation();
                 allNote &= state.report().load().protocolVersion() >= ProtocolVersion.HORIZONS;
                 wholeOf[index] = told.wholeEpoch() == now.epoch() ? told.whole() : 0;
             }
         }
+        InferredHorizon.Reports reports = new InferredHorizon.Reports(now.epoch(), incarnations,
+                Arrays.stream(closedOf).max().orElse(0), SettledTimes.earliest(Arrays.stream(wholeOf)));
         return new Heard(
-                SettledTimes.earliest(Arrays.stream(closedOf)), SettledTimes.earliest(Arrays.stream(wholeOf)), allNote,
+                SettledTimes.earliest(Arrays.stream(closedOf)), reports, allNote,
                 Arrays.stream(horizonOf).summaryStatistics());
     }
 }
