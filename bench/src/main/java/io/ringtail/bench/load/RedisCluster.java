@@ -38,6 +38,11 @@ public final class RedisCluster {
                 String ignored = ask(servers.getFirst(), "CLUSTER", "MEET", "127.0.0.1", port, busPort);
             }
             shareSlots(servers, masters);
+            for (ServerUnderTest server : servers) {
+                // They are stopped during the turns of other clusters, which is no reason for a failover.
+                String ignored =
+                        ask(server, "CONFIG", "SET", "cluster-node-timeout", "3600000", "repl-timeout", "3600");
+            }
             return system;
         } catch (IOException e) {
             system.close();

@@ -13,10 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,7 +27,7 @@ public final class ScaleCommand extends Subcommand {
     private static final int MEMORY_LIMIT_MEGABYTES = 512;
     private static final int ANY_CORE = -1;
     private static final int REAL_NODES_MAX = 30;
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 5;
     /** Every link is pinged in that time. */
     private static final int IDLE_SECONDS = 30;
 
@@ -52,8 +49,8 @@ public final class ScaleCommand extends Subcommand {
     @Option(names = "--pipeline", paramLabel = "COUNT", split = ",", description = "operations sent at once; a list")
     private List<Integer> pipelines = List.of(1, 16);
 
-    @Option(names = "--seconds", paramLabel = "SECONDS", description = "of each of the three measurements of a row")
-    private double seconds = 2;
+    @Option(names = "--seconds", paramLabel = "SECONDS", description = "of each of the five measurements of a row")
+    private double seconds = 1;
 
     @Option(names = "--warmup-seconds", paramLabel = "SECONDS", description = "for each node of Ringtail")
     private double warmupSeconds = 40;
@@ -159,81 +156,43 @@ public final class ScaleCommand extends Subcommand {
 
     private TextTable measure(List<Integer> ascending) throws IOException {
         String peer = redis == null && Programs.isOnPath("redis-server") ? "redis-server" : redis;
-        for (int size : ascending) {
-            try (SystemUnderTest system = SystemUnderTest.ringtailCluster(
-                    "Ringtail",
-                    size,
-                    true,
-                    options -> ServerUnderTest.ringtail(
-                            ANY_CORE,
-                            MEMORY_LIMIT_MEGABYTES,
-                            Stream.concat(options.stream(), Stream.of("--io-threads", "" + loops))
-                                    .toList()))) {
-                ScaleTrial first = measure("Ringtail", system, clientModes, warmupSeconds * size);
+        try (ScaleTurns turns = new ScaleTurns("Ringtail", load(clientModes))) {
+            for (int size : ascending) {
+                turns.add(SystemUnderTest.ringtailCluster("Ringtail", size, true, this::startNode));
+                progress(size + " nodes are filled");
+            }
+            turns.warmUp(warmupSeconds);
+            progress("all are warm");
+            rows.addAll(turns.measure(ROUNDS, seconds));
+            for (int size : ascending) {
                 if (size > RedisCluster.COPIES) {
                     say(
                             "When one of %d nodes is killed under %s, another needs at most %.2f times its former CPU"
                                     + " time.",
-                            size, mixes.getFirst(), first.growthOfLoadByDeath(seconds));
+                            size, mixes.getFirst(), turns.growthOfLoadByDeath(ascending.indexOf(size), seconds));
                 }
             }
-            if (peer != null && !peer.equals("none") && size % RedisCluster.COPIES == 0) {
-                try (SystemUnderTest system = RedisCluster.start(peer, size / RedisCluster.COPIES)) {
-                    ScaleTrial ignored = measure("Redis Cluster", system, List.of(ClientMode.CLUSTER), 0);
+        }
+        try (ScaleTurns turns = new ScaleTurns("Redis Cluster", load(List.of(ClientMode.CLUSTER)))) {
+            for (int size : ascending) {
+                if (peer != null && !peer.equals("none") && size % RedisCluster.COPIES == 0) {
+                    turns.add(RedisCluster.start(peer, size / RedisCluster.COPIES));
                 }
             }
+            rows.addAll(turns.measure(ROUNDS, seconds));
         }
         return ScaleRow.table(rows);
     }
 
-    /**
-     * All mixes warm the system up first, so that no row is measured on colder code than another.
-     * Returns the trial of the first mix.
-     */
-    private ScaleTrial measure(String name, SystemUnderTest system, List<ClientMode> modes, double warmup)
-            throws IOException {
-        Map<String, ScaleTrial> trials = new LinkedHashMap<>();
-        for (String mix : mixes) {
-            trials.put(
-                    mix,
-                    new ScaleTrial(
-                            system,
-                            Mix.withFills(mix, keysEach * system.servers().size()),
-                            clientsEach,
-                            driversMax));
-        }
-        progress(system.name() + " is filled");
-        double stepSeconds = warmup / 2 / (mixes.size() * modes.size() * pipelines.size());
-        for (int round = 0; round < 2 && warmup > 0; round++) {
-            List<ScaleRow> ignored = round(name, trials, modes, stepSeconds);
-        }
-        // A slow moment of the machine spoils only one measurement of a row.
-        List<List<ScaleRow>> rounds = new ArrayList<>();
-        for (int round = 0; round < ROUNDS; round++) {
-            rounds.add(round(name, trials, modes, seconds));
-        }
-        rows.addAll(ScaleRow.medians(rounds));
-        return Objects.requireNonNull(trials.get(mixes.getFirst()));
+    private ScaleTurns.Load load(List<ClientMode> modes) {
+        return new ScaleTurns.Load(mixes, modes, pipelines, keysEach, clientsEach, driversMax);
     }
 
-    private List<ScaleRow> round(
-            String name, Map<String, ScaleTrial> trials, List<ClientMode> modes, double secondsEach)
-            throws IOException {
-        List<ScaleRow> measured = new ArrayList<>();
-        for (Map.Entry<String, ScaleTrial> entry : trials.entrySet()) {
-            ScaleTrial trial = entry.getValue();
-            for (ClientMode mode : modes) {
-                for (int pipeline : pipelines) {
-                    measured.add(new ScaleRow(
-                            name,
-                            entry.getKey(),
-                            mode,
-                            pipeline,
-                            trial.nodeCount(),
-                            trial.run(mode, pipeline, secondsEach)));
-                }
-            }
-        }
-        return measured;
+    private ServerUnderTest startNode(List<String> options) throws IOException {
+        return ServerUnderTest.ringtail(
+                ANY_CORE,
+                MEMORY_LIMIT_MEGABYTES,
+                Stream.concat(options.stream(), Stream.of("--io-threads", "" + loops))
+                        .toList());
     }
 }
