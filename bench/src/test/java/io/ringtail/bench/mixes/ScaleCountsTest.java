@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.shard.Claim;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.engine.record.HashSlot;
+import io.ringtail.protocol.client.Reply;
 import io.ringtail.simulation.scale.Counts;
 import io.ringtail.simulation.scale.GrownCluster;
 import java.io.IOException;
@@ -45,6 +46,26 @@ final class ScaleCountsTest {
                         .isLessThanOrEqualTo(FURTHER_WRITES_OF_PLAIN_MAX);
                 assertThat(plain.fetches()).as(mix).isZero();
             }
+        }
+    }
+
+    @Test
+    void aHotKeyOfClientsInClusterModeMovesNoLeader() throws IOException {
+        try (GrownCluster cluster = new GrownCluster()) {
+            cluster.growTo(3);
+            Map<Integer, BitSet> slots = SimulatedScale.slotsOf(cluster);
+            int slot = (int) ((Reply.Int) cluster.ask(0, "CLUSTER", "KEYSLOT", "hot")).value();
+            for (long end = cluster.nowMillis() + 4000; cluster.nowMillis() < end; ) {
+                Counts ignored = cluster.load(
+                        CLIENTS_EACH,
+                        1000,
+                        1,
+                        node -> List.of(
+                                slots.getOrDefault(node, new BitSet()).get(slot)
+                                        ? List.of("INCR", "hot")
+                                        : List.of("PING")));
+            }
+            assertClientsAreSentToLeadersWithOneTeam(cluster);
         }
     }
 

@@ -69,6 +69,7 @@ public final class Campaign {
     private final SilentLeaders silentLeaders;
     private final Reelection reelection;
     private final Demand demand;
+    private final Demand strayDemand;
     private final SplittableRandom random;
     private final AtomicBoolean plansSoon = new AtomicBoolean();
     private final Successors successors;
@@ -99,7 +100,8 @@ public final class Campaign {
         openProposals = new OpenProposals(at, log, TICK_MILLIS);
         silentLeaders = new SilentLeaders(at, candidacy);
         reelection = new Reelection(at);
-        demand = new Demand(at, candidacy);
+        demand = new Demand(at, candidacy, ShardLoop::ownCommands);
+        strayDemand = new Demand(at, candidacy, ShardLoop::strayCommands);
         successors = new Successors(at, this::planSoon);
         random = new SplittableRandom(node.proposalIds.get());
     }
@@ -185,8 +187,13 @@ public final class Campaign {
         }
         // A node with a full disk leads only if no replica is better: somebody has to commit removals.
         boolean lacksRoom = node.store.lacksRoom();
-        return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, candidacy.isWarmingUp, demand.level(), linked,
-                reached, claims);
+        int level = demand.level();
+        // An older member would not hear of it, and would choose another leader.
+        boolean hasRoutedClients = strayDemand.level() + Demand.LEAD <= level
+                && reached.stream()
+                        .allMatch(id -> id == node.selfId || at.calls.version(id) >= ProtocolVersion.ROUTED_CLIENTS);
+        return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, candidacy.isWarmingUp, level, hasRoutedClients,
+                linked, reached, claims);
     }
 
     private boolean isFit() {

@@ -48,6 +48,7 @@ final class Choice {
                 council.members().stream().allMatch(id -> status(id).reached().containsAll(council.members()));
         boolean oneIsBusy =
                 equals.size() > 1 && status(equals.get(0)).demand() >= status(equals.get(1)).demand() + Demand.LEAD;
-        return allSeeAll && oneIsBusy ? equals.subList(0, 1) : equals;
+        // Clients in cluster mode gain nothing, and the other slots would be led away from their clients.
+        return allSeeAll && oneIsBusy && !status(equals.getFirst()).hasRoutedClients() ? equals.subList(0, 1) : equals;
     }
 }

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.election;
 
 import io.ringtail.cluster.shard.ShardLoop;
+import java.util.function.ToLongFunction;
 
 /**
  * How much this node's own clients write, as a small number that seldom changes. Plain clients often know one address
@@ -16,12 +17,15 @@ final class Demand {
 
     private final ShardLoop at;
     private final Candidacy candidacy;
+    private final ToLongFunction<ShardLoop> commands;
     private long dueNanos;
     private long countBefore;
     private long perPeriod;
     private int level;
 
-    Demand(ShardLoop at, Candidacy candidacy) {
+    /** @param commands those of a loop that count */
+    Demand(ShardLoop at, Candidacy candidacy, ToLongFunction<ShardLoop> commands) {
+        this.commands = commands;
         this.candidacy = candidacy;
         this.at = at;
         dueNanos = at.nanosIn(PERIOD_MILLIS);
@@ -33,7 +37,7 @@ final class Demand {
      */
     int level() {
         if (at.isPast(dueNanos)) {
-            long count = candidacy.loops.stream().mapToLong(ShardLoop::ownCommands).sum();
+            long count = candidacy.loops.stream().mapToLong(commands).sum();
             perPeriod = candidacy.isWarmingUp ? 0 : Math.max(count - countBefore, perPeriod * 7 / 8);
             countBefore = count;
             dueNanos = at.nanosIn(PERIOD_MILLIS);

@@ -111,8 +111,8 @@ public final class SlotOwners {
     }
 
     /** Counts a command of one of this node's own clients that needs a leader. */
-    public void countOwnCommand() {
-        peers.leaders().at.countOwnCommand();
+    public void countOwnCommand(int slot) {
+        peers.leaders().at.countOwnCommand(slot);
     }
 
     /** Whether a command that has found no leader, or no lock, is to try again. */

@@ -44,6 +44,7 @@ public final class ShardLoop {
 
     private final Reachability reachability;
     private final AtomicLong ownCommands = new AtomicLong();
+    private final AtomicLong strayCommands = new AtomicLong();
 
     public ShardLoop(
             LocalShards node, Loop loop, Calls calls, Quorums quorums, ReplicaData data, Reachability reachability) {
@@ -59,6 +60,11 @@ public final class ShardLoop {
     /** For any thread: how often a client of this loop has needed a leader. */
     public long ownCommands() {
         return ownCommands.get();
+    }
+
+    /** For any thread: how many of those commands a client in cluster mode would have sent to another node. */
+    public long strayCommands() {
+        return strayCommands.get();
     }
 
     public boolean reaches(long memberId) {
@@ -77,8 +83,11 @@ public final class ShardLoop {
     }
 
     /** A client of this node needs a leader. */
-    public void countOwnCommand() {
+    public void countOwnCommand(int slot) {
         ownCommands.setRelease(ownCommands.getPlain() + 1);
+        if (!node.shards().prefersSelf(slot)) {
+            strayCommands.setRelease(strayCommands.getPlain() + 1);
+        }
     }
 
     /** How long a command may wait for a leader, or for its answer. */

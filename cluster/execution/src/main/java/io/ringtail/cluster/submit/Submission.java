@@ -94,7 +94,7 @@ public final class Submission {
         write.replyIndex = replyIndex;
         isPlain &= node.shards().isPlain(key, level, true);
         gathered.add(write);
-        at.countOwnCommand();
+        at.countOwnCommand(write.slot);
         group.began();
         at.memory.add(write.memoryBytes());
     }

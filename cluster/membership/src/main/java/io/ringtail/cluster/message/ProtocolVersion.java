@@ -111,6 +111,9 @@ public final class ProtocolVersion {
     /** From which on LEAD tells that a member does not accept clients yet. */
     public static final int WARM_UPS = 14;
 
+    /** From which on LEAD tells that the clients of a member follow the map of slots. */
+    public static final int ROUTED_CLIENTS = 14;
+
     /** From which on a topology may name the followers of each partition. */
     public static final int TEAMS = 14;
 

@@ -274,7 +274,7 @@ final class JobPlacement {
             return Wait.BEHIND;
         }
         if (destination.isLed() && destination.way() == Destination.Way.IN_GROUP) {
-            execution.owners().countOwnCommand();
+            execution.owners().countOwnCommand(destination.slot());
         }
         if (destination.isWide()) {
             execution.fetcher().release(job.client());
@@ -337,8 +337,8 @@ final class JobPlacement {
 
     private JobState borrowLocks(Job job, boolean isLed) {
         planRecords(job, isLed);
-        if (isLed && job.session() != null) {
-            execution.owners().countOwnCommand();
+        if (isLed && job.session() != null && plan.size() > 0) {
+            execution.owners().countOwnCommand(plan.keys()[0].slot());
         }
         execution.borrowedLocks().fetch(job.client(), plan.keys(), plan.size(), job.host()::resume);
         return Wait.CALLBACK;
