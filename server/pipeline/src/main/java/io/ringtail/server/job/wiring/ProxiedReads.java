@@ -50,6 +50,7 @@ final class ProxiedReads {
     private final JobLoop loop;
     private final Dispatcher dispatcher;
     private final ClientMemory memory;
+    private final ReadWaves<Run> waves;
     private final ArrayDeque<Run> spares = new ArrayDeque<>();
     private @Nullable Run open;
     private int runCount;
@@ -61,9 +62,14 @@ final class ProxiedReads {
         this.loop = loop;
         this.dispatcher = dispatcher;
         this.memory = memory;
+        waves = new ReadWaves<>(loop.turns()::execute, loop.turns()::schedule);
     }
 
     void run(JobBatch batch, int replyBytesMax) {
+        waves.begin(() -> begin(batch, replyBytesMax));
+    }
+
+    private void begin(JobBatch batch, int replyBytesMax) {
         loop.turns().beginTurn();
         if (open == null || !open.takes(batch)) {
             if (runCount == RUNS_MAX) {
@@ -182,7 +188,10 @@ final class ProxiedReads {
         @Override
         public void endTurn(@Nullable HeldTurn turn) {
             isAtTurnEnd = false;
-            open = open == this ? null : open;
+            if (open == this) {
+                open = null;
+                waves.underWay(this);
+            }
             if (!reads.isEmpty() && pipeline.state() != JobState.Stage.ON_WORKER) {
                 answer(pipeline.endTurn(turn, InternalClients.HEAP));
                 sendReady();
@@ -268,6 +277,7 @@ final class ProxiedReads {
         }
 
         private void end() {
+            waves.ended(this);
             runCount -= reads.isEmpty() ? 0 : 1;
             reads.clear();
             begunCount = 0;
