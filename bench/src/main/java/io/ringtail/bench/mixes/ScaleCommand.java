@@ -31,7 +31,11 @@ public final class ScaleCommand extends Subcommand {
     /** Every link is pinged in that time. */
     private static final int IDLE_SECONDS = 30;
 
-    @Option(names = "--nodes", paramLabel = "COUNT", split = ",", description = "the sizes; a list")
+    @Option(
+            names = "--nodes",
+            paramLabel = "COUNT",
+            split = ",",
+            description = "the sizes, all in memory at once; a list")
     private List<Integer> sizes = List.of(3, 6, 9);
 
     @Option(names = "--only", paramLabel = "MIX", split = ",", description = "the mixes, which need many keys; a list")

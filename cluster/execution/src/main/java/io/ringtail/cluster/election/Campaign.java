@@ -69,7 +69,7 @@ public final class Campaign {
     private final SilentLeaders silentLeaders;
     private final Reelection reelection;
     private final Demand demand;
-    private final Demand strayDemand;
+    private final RoutedClients routedClients;
     private final SplittableRandom random;
     private final AtomicBoolean plansSoon = new AtomicBoolean();
     private final Successors successors;
@@ -101,7 +101,7 @@ public final class Campaign {
         silentLeaders = new SilentLeaders(at, candidacy);
         reelection = new Reelection(at);
         demand = new Demand(at, candidacy, ShardLoop::ownCommands);
-        strayDemand = new Demand(at, candidacy, ShardLoop::strayCommands);
+        routedClients = new RoutedClients(at, candidacy);
         successors = new Successors(at, this::planSoon);
         random = new SplittableRandom(node.proposalIds.get());
     }
@@ -188,12 +188,8 @@ public final class Campaign {
         // A node with a full disk leads only if no replica is better: somebody has to commit removals.
         boolean lacksRoom = node.store.lacksRoom();
         int level = demand.level();
-        // An older member would not hear of it, and would choose another leader.
-        boolean hasRoutedClients = strayDemand.level() + Demand.LEAD <= level
-                && reached.stream()
-                        .allMatch(id -> id == node.selfId || at.calls.version(id) >= ProtocolVersion.ROUTED_CLIENTS);
-        return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, candidacy.isWarmingUp, level, hasRoutedClients,
-                linked, reached, claims);
+        return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, candidacy.isWarmingUp, level,
+                routedClients.prevail(level, reached), linked, reached, claims);
     }
 
     private boolean isFit() {
@@ -241,6 +237,7 @@ public final class Campaign {
             return;
         }
         Shards shards = node.shards();
+        routedClients.map(shards, own.reached());
         Map<Long, Status> statuses = new TreeMap<>(candidacy.statuses);
         node.locked(() -> learn(shards, statuses.values()));
         statuses.keySet().retainAll(own.reached());

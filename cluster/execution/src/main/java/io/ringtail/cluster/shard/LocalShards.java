@@ -12,6 +12,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Stripes;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +40,7 @@ public final class LocalShards {
     private final AtomicLong greatestTerm = new AtomicLong();
     private final Map<Long, Shard> byId = new HashMap<>();
     private final Map<Long, Shard.Terms> terms = new HashMap<>();
+    private volatile BitSet mappedSlots = new BitSet();
     private volatile @Nullable Shards shards;
     private volatile Routes routes = new Routes(0);
     private volatile Set<Long> full = Set.of();
@@ -100,6 +102,15 @@ public final class LocalShards {
 
     public void setRoutes(Routes routes) {
         this.routes = routes;
+    }
+
+    /** @param slots those that clients in cluster mode send to this node; nobody may change them afterwards */
+    public void setMappedSlots(BitSet slots) {
+        mappedSlots = slots;
+    }
+
+    boolean isMappedHere(int slot) {
+        return slot >= 0 && mappedSlots.get(slot);
     }
 
     /** The members, this one included, that {@linkplain Status#mayLackRoom may lack room}. */

@@ -85,7 +85,7 @@ public final class ShardLoop {
     /** A client of this node needs a leader. */
     public void countOwnCommand(int slot) {
         ownCommands.setRelease(ownCommands.getPlain() + 1);
-        if (!node.shards().prefersSelf(slot)) {
+        if (!node.isMappedHere(slot)) {
             strayCommands.setRelease(strayCommands.getPlain() + 1);
         }
     }

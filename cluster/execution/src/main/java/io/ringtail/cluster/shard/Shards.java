@@ -13,7 +13,6 @@ import io.ringtail.engine.record.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -70,7 +69,6 @@ public final class Shards {
 
     private final long selfId;
     private final List<Shard> allStrict;
-    private final BitSet preferredSlots = new BitSet();
 
     Shards(Ring ring, long selfId, LongFunction<Shard> shardOfId, StampLayout stamps) {
         this.selfId = selfId;
@@ -90,11 +88,6 @@ public final class Shards {
         }
         isQuorumPlain = seats.stream().allMatch(seat -> isPlain(seat.replicas, ConsistencyLevel.QUORUM));
         allStrict = findStrict();
-        for (Seat seat : tables.getFirst().seats) {
-            if (seat.candidates.indexOf(selfId) == 0) {
-                preferredSlots.set(firstSlot(seat.shard), firstSlot(seat.shard) + slotsEach());
-            }
-        }
     }
 
     private Seat seat(Shard shard, ReplicaSet set, List<Integer> leaders, Map<Council, Council> known) {
@@ -103,11 +96,6 @@ public final class Shards {
         boolean isTrio = ids.size() == 3 && majority == 2 && ids.contains(selfId);
         Council council = new Council(ids.stream().sorted().toList(), majority, isTrio);
         return new Seat(shard, set, known.computeIfAbsent(council, same -> same), ids);
-    }
-
-    /** Whether this node is the preferred leader of a slot, to which clients in cluster mode send its commands. */
-    boolean prefersSelf(int slot) {
-        return slot >= 0 && preferredSlots.get(slot);
     }
 
     public int slotsEach() {

@@ -87,7 +87,7 @@ final class TeamPlanner {
             return isWorthMerging(merged, kept) ? merged : kept;
         }
         List<List<Integer>> frugal = evened(withSeatsFor(newcomers, before));
-        if (turns.rackCount() == size && excess(frugal, newcomers) == 0) {
+        if (turns.rackCount() == size && !isUneven(frugal) && excess(frugal, newcomers) == 0) {
             // Another plan may have fewer teams now, but with this one the next newcomers complete a team.
             return frugal;
         }

@@ -46,6 +46,7 @@ public final class Settlement implements Books {
     private static final long KEPT_HORIZON_EPOCH = 67;
     private static final long KEPT_FORCED_EPOCH = 69;
     private static final long KEPT_CLEANED_FOR = 70;
+    private static final long KEPT_FLOOR = 71;
 
     private static final long PERIOD_MILLIS = 1_000;
 
@@ -144,7 +145,7 @@ public final class Settlement implements Books {
         keptHorizon = new Horizon(store.kept(KEPT_HORIZON), store.kept(KEPT_HORIZON_EPOCH));
         horizon = keptHorizon;
         hasForcedReplicas = store.kept(KEPT_FORCED_EPOCH) > horizon.epoch();
-        times.horizon(hasForcedReplicas ? 0 : horizon.hlc());
+        times.horizon(hasForcedReplicas ? 0 : Math.max(horizon.hlc(), store.kept(KEPT_FLOOR)));
         cleanedForHlc = store.kept(KEPT_CLEANED_FOR);
         closeHere(said.closed());
         hints.closedThrough(said.closed());
@@ -382,6 +383,8 @@ public final class Settlement implements Books {
         }
         Map<Long, Long> numbers = Map.of(
                 KEPT_WHOLE, Math.max(keptWhole(), whole.hlc()),
+                // Beside older members no horizon is noted, but the others infer from this wholeness that it is known.
+                KEPT_FLOOR, times.horizon(),
                 KEPT_HORIZON, reached.hlc(),
                 KEPT_HORIZON_EPOCH, reached.epoch());
         keep(numbers, () -> {

@@ -136,6 +136,19 @@ class SettlementTest {
         assertThat(times.byPartition().whole()[0]).isEqualTo(300);
     }
 
+    @Test
+    void aHorizonThatWasHeardOfBesideOlderMembersOutlivesARestart() {
+        adopt(four());
+        times.horizon(100);
+        comparedWithAll(four(), 200);
+        loop.pass(10);
+
+        start();
+
+        assertThat(times.horizon()).isEqualTo(100);
+        assertThat(settlement.horizon()).as("it outdates no copy").isEqualTo(Horizon.NONE);
+    }
+
     /** Its writes would begin with a floor, which hides what only the former replica holds. */
     @Test
     void aReplicaByForceHasNoHorizonAfterARestart() {
