@@ -115,7 +115,7 @@ public final class Campaign {
         if (isStopped) {
             return;
         }
-        at.loop.schedule(this::tick, TICK_MILLIS);
+        at.loop.scheduleTick(this::tick, TICK_MILLIS);
         if (recheckMillis > 0 && at.isPast(recheckNanos)) {
             recheck();
         } else if (isUnsettled || !own.equals(status(own.claims()))) {

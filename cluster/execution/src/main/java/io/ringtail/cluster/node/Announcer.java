@@ -74,7 +74,7 @@ public final class Announcer<K> {
             recipients.computeIfPresent(memberId, (id, _) -> new Recipient(id));
             sendSoon();
         });
-        links.loop().schedule(this::tick, TICK_MILLIS);
+        links.loop().scheduleTick(this::tick, TICK_MILLIS);
     }
 
     public void changed(K name) {
@@ -101,7 +101,7 @@ public final class Announcer<K> {
     }
 
     private void tick() {
-        links.loop().schedule(this::tick, TICK_MILLIS);
+        links.loop().scheduleTick(this::tick, TICK_MILLIS);
         send();
     }
 

@@ -76,7 +76,7 @@ public final class SlotSync {
         if (isStopped) {
             return;
         }
-        at.loop.schedule(this::look, LOOK_MILLIS);
+        at.loop.scheduleTick(this::look, LOOK_MILLIS);
         Shards shards = at.node.shards();
         if (shards.stamps.size() == 0 || !at.node.isActive()) {
             return;

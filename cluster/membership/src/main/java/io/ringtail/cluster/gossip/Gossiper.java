@@ -188,7 +188,7 @@ public final class Gossiper {
             }
             talk();
         }
-        around.loop.schedule(this::round, options.periodMillis());
+        around.loop.scheduleTick(this::round, options.periodMillis());
     }
 
     /** Suspects who has been silent for too long, and takes for down whom another suspects too. */

@@ -217,7 +217,7 @@ public final class Membership {
         if (epochs.isStopped()) {
             return;
         }
-        surroundings.loop().schedule(this::tick, TICK_MILLIS);
+        surroundings.loop().scheduleTick(this::tick, TICK_MILLIS);
         joining.tick();
         TopologyAcceptor current = epochs.acceptor();
         if (current == null) {

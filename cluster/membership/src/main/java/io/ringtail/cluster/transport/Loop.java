@@ -21,6 +21,14 @@ public interface Loop extends Executor {
     /** Runs a task on the loop once so many milliseconds have passed. */
     void schedule(Runnable task, long delayMillis);
 
+    /**
+     * Schedules the next run of a periodic task. It may come half a period early or late, so that the periodic tasks of
+     * a loop share their wake-ups. Waking a thread costs more than most of them do.
+     */
+    default void scheduleTick(Runnable task, long periodMillis) {
+        schedule(task, periodMillis);
+    }
+
     /** A clock that only goes forward, by which timeouts are measured. */
     long nanoTime();
 

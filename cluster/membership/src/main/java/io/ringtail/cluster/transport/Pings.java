@@ -32,8 +32,11 @@ public final class Pings {
     /** An event loop's answer may still be due for so long after a request. */
     private static final int IN_USE_MILLIS = 300;
 
-    /** Fifty pings a second for each of the two watching loops. */
-    private static final int WATCHING_MILLIS_PER_LINK = 20;
+    /** Fifty pings a second for the first event loop. */
+    private static final int FIRST_MILLIS_PER_LINK = 20;
+
+    /** Twenty for the control loop, whose links that loop's doubts wake. */
+    private static final int CONTROL_MILLIS_PER_LINK = 50;
 
     /** Ten pings a second for all other loops together. */
     private static final int OTHER_MILLIS_PER_LINK = 100;
@@ -46,9 +49,10 @@ public final class Pings {
 
         /** Between two pings of an unused link, at a node with so many peers and event loops. */
         public int intervalMillis(int peers, int loops) {
+            long millisPerLink = this == CONTROL ? CONTROL_MILLIS_PER_LINK : FIRST_MILLIS_PER_LINK;
             return this == OTHER_LOOP
                     ? Math.clamp(OTHER_MILLIS_PER_LINK * (loops - 1L) * peers, WATCHING_MILLIS_MAX, INTERVAL_MILLIS_MAX)
-                    : Math.clamp((long) WATCHING_MILLIS_PER_LINK * peers, INTERVAL_MILLIS_MIN, WATCHING_MILLIS_MAX);
+                    : Math.clamp(millisPerLink * peers, INTERVAL_MILLIS_MIN, WATCHING_MILLIS_MAX);
         }
     }
 

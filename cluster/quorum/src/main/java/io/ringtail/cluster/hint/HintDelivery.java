@@ -103,7 +103,7 @@ public final class HintDelivery {
 
     /** Begins to look for hints, now and then every tick. Called once. */
     public void start() {
-        loop.schedule(this::tick, TICK_MILLIS);
+        loop.scheduleTick(this::tick, TICK_MILLIS);
     }
 
     /** Ends it: what is under way ends unheard, and is delivered again another time. */
@@ -145,7 +145,7 @@ public final class HintDelivery {
         if (stopped) {
             return;
         }
-        loop.schedule(this::tick, TICK_MILLIS);
+        loop.scheduleTick(this::tick, TICK_MILLIS);
         for (long target : store.targets()) {
             Delivery delivery = deliveries.computeIfAbsent(target, _ -> new Delivery(target, loop.nanoTime()));
             if (!delivery.busy) {

@@ -6,6 +6,7 @@ import io.ringtail.cluster.transport.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One loop's unanswered read requests, oldest first. When a member takes longer than it usually does, another replica
@@ -57,7 +58,8 @@ public final class Hedges {
     private final PeerLatency latency;
     private final Outboxes outboxes;
     private final ArrayDeque<Asked> unanswered = new ArrayDeque<>();
-    private boolean checkScheduled;
+    /** Of the checks that are scheduled, the earliest first. */
+    private final ArrayDeque<Long> checkNanos = new ArrayDeque<>();
 
     Hedges(Loop loop, PeerLatency latency, Outboxes outboxes) {
         this.loop = loop;
@@ -73,23 +75,29 @@ public final class Hedges {
     /** Takes note of a request that has been sent. */
     public void sent(Asked asked) {
         unanswered.add(asked);
-        scheduleCheck();
+        checkAt(lateNanos(asked), asked.sentNanos);
     }
 
-    private void scheduleCheck() {
-        if (!checkScheduled) {
-            checkScheduled = true;
-            loop.schedule(this::check, CHECK_MILLIS);
+    private long lateNanos(Asked asked) {
+        return asked.sentNanos + latency.hedgeNanos(asked.memberId, asked.isLastResort);
+    }
+
+    /** The loop is woken only when a request may be late, and checks keep their distance. */
+    private void checkAt(long dueNanos, long nowNanos) {
+        if (checkNanos.isEmpty() || checkNanos.getFirst() - dueNanos > TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS)) {
+            long millis = Math.max(CHECK_MILLIS, TimeUnit.NANOSECONDS.toMillis(dueNanos - nowNanos) + 1);
+            checkNanos.addFirst(nowNanos + TimeUnit.MILLISECONDS.toNanos(millis));
+            loop.schedule(this::check, millis);
         }
     }
 
     private void check() {
-        checkScheduled = false;
+        checkNanos.removeFirst();
         long now = loop.nanoTime();
-        unanswered.removeIf(asked -> asked.ended);
+        unanswered.removeIf(asked -> asked.ended || asked.hedged);
         List<Asked> late = null;
         for (Asked asked : unanswered) {
-            if (!asked.hedged && now - asked.sentNanos > latency.hedgeNanos(asked.memberId, asked.isLastResort)) {
+            if (now - lateNanos(asked) > 0) {
                 late = late == null ? new ArrayList<>() : late;
                 late.add(asked);
             }
@@ -97,8 +105,10 @@ public final class Hedges {
         if (late != null) {
             hedge(late, now);
         }
-        if (!unanswered.isEmpty()) {
-            scheduleCheck();
+        for (Asked asked : unanswered) {
+            if (!asked.hedged) {
+                checkAt(Math.max(0, lateNanos(asked) - now) + now, now);
+            }
         }
     }
 

@@ -191,7 +191,7 @@ public final class Cleanup {
         if (stopped) {
             return;
         }
-        loop.schedule(this::tick, TICK_MILLIS);
+        loop.scheduleTick(this::tick, TICK_MILLIS);
         examine();
         Duty now = duty;
         if (now == null || working || loop.nanoTime() - retryAtNanos < 0) {

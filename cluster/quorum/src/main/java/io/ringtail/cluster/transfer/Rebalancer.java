@@ -127,7 +127,7 @@ public final class Rebalancer {
 
     /** Begins to look after the topology. Called once. */
     public void start() {
-        loop.schedule(this::tick, TICK_MILLIS);
+        loop.scheduleTick(this::tick, TICK_MILLIS);
     }
 
     public void stop() {
@@ -148,7 +148,7 @@ public final class Rebalancer {
         if (stopped) {
             return;
         }
-        loop.schedule(this::tick, TICK_MILLIS);
+        loop.scheduleTick(this::tick, TICK_MILLIS);
         if (!cluster.isMember()) {
             return;
         }

@@ -193,7 +193,7 @@ public final class Transfers {
     /** @param forgotten what this node must not hand over yet, because it would count as all that it has accepted */
     public void start(Supplier<Amnesia> forgotten) {
         amnesia = forgotten;
-        loop.schedule(this::tick, TICK_MILLIS);
+        loop.scheduleTick(this::tick, TICK_MILLIS);
     }
 
     public void stop() {
@@ -268,7 +268,7 @@ public final class Transfers {
         if (stopped) {
             return;
         }
-        loop.schedule(this::tick, TICK_MILLIS);
+        loop.scheduleTick(this::tick, TICK_MILLIS);
         heldUp = (int) Stream.concat(resting.stream(), current.values().stream()).filter(Handover::isHeldUp).count();
         goOn();
         headway = forecast.tick(handovers.values(), current.values(), loop.nanoTime());

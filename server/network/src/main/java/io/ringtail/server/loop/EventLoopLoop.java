@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 public final class EventLoopLoop implements Loop {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoopLoop.class);
 
+    /** Ticks fall on the multiples of their periods, counted from here. */
+    private static final long ORIGIN_NANOS = System.nanoTime();
+
     private final EventLoop eventLoop;
     private final OffloadPool pool;
 
@@ -49,10 +52,25 @@ public final class EventLoopLoop implements Loop {
     }
 
     /** Likewise, for whoever has no more than the event loop. */
-    @SuppressWarnings("FutureReturnValueIgnored") // nobody takes a timer back
     public static void schedule(EventLoop eventLoop, Runnable task, long delayMillis) {
+        scheduleNanos(eventLoop, task, TimeUnit.MILLISECONDS.toNanos(delayMillis));
+    }
+
+    @Override
+    public void scheduleTick(Runnable task, long periodMillis) {
+        long periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
+        scheduleNanos(eventLoop, task, untilTick(System.nanoTime() - ORIGIN_NANOS, periodNanos));
+    }
+
+    /** The time until the first multiple of a period that is more than half a period away. */
+    static long untilTick(long now, long period) {
+        return period / 2 + period - (now + period / 2) % period;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody takes a timer back
+    private static void scheduleNanos(EventLoop eventLoop, Runnable task, long delayNanos) {
         try {
-            eventLoop.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
+            eventLoop.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("a timer came after its loop's end");
         }

@@ -325,9 +325,10 @@ public final class LoopLinks implements Transport {
         }
         long now = System.nanoTime();
         long passedMillis = TimeUnit.NANOSECONDS.toMillis(now - pulseNanos);
-        pulseNanos += TimeUnit.MILLISECONDS.toNanos(passedMillis);
-        pulseMillis += Math.min(passedMillis, 2 * Pings.PULSE_MILLIS);
-        loop.schedule(this::pulse, Pings.PULSE_MILLIS);
+        pulseNanos = now;
+        // Whole pulses, so that a tick which comes a moment sooner than the last does not put a ping off.
+        pulseMillis += 2 * passedMillis < 3 * Pings.PULSE_MILLIS ? Pings.PULSE_MILLIS : 2 * Pings.PULSE_MILLIS;
+        loop.scheduleTick(this::pulse, Pings.PULSE_MILLIS);
         for (Initiation initiation : List.copyOf(initiations)) {
             initiation.tick();
         }

@@ -118,4 +118,12 @@ class ControlLoopTest {
         over.countDown();
         pool.close(5000);
     }
+
+    @Test
+    void ticksKeepTheirPeriodAndMeetThoseOfOtherPeriods() {
+        assertThat(EventLoopLoop.untilTick(1003, 50)).isEqualTo(47);
+        assertThat(EventLoopLoop.untilTick(1052, 50)).isEqualTo(48);
+        assertThat(EventLoopLoop.untilTick(1007, 100)).isEqualTo(93);
+        assertThat(EventLoopLoop.untilTick(1040, 50)).as("a late tick is not followed at once").isEqualTo(60);
+    }
 }

@@ -64,7 +64,7 @@ final class ExpiryReporter {
             untold.add(memberId);
             lookAtLinks();
         });
-        links.loop().schedule(this::tick, TICK_MILLIS);
+        links.loop().scheduleTick(this::tick, TICK_MILLIS);
     }
 
     /** Whether this node would publish an expiry of the key now. */
@@ -125,7 +125,7 @@ final class ExpiryReporter {
 
     private void tick() {
         lookAtLinks();
-        links.loop().schedule(this::tick, release() ? 1 : TICK_MILLIS);
+        links.loop().scheduleTick(this::tick, release() ? 1 : TICK_MILLIS);
     }
 
     /** Publishes or drops the kept expiries that wait no longer, oldest first. Returns whether more may be ready. */

@@ -50,7 +50,7 @@ final class OtherNodes implements Announcer.Table<Topic> {
         node = links.node();
         announcer = new Announcer<>(links, MessageType.LISTEN, this);
         links.whenLinkChanges(_ -> lookAtMembers());
-        links.loop().schedule(this::tick, TICK_MILLIS);
+        links.loop().scheduleTick(this::tick, TICK_MILLIS);
     }
 
     @Override
@@ -88,7 +88,7 @@ final class OtherNodes implements Announcer.Table<Topic> {
     }
 
     private void tick() {
-        links.loop().schedule(this::tick, TICK_MILLIS);
+        links.loop().scheduleTick(this::tick, TICK_MILLIS);
         lookAtMembers();
         Topology topology = node.ring().topology();
         heardOf.replaceAll((id, ticks) -> topology.indexOf(id) < 0 ? ticks + 1 : 0);

@@ -59,7 +59,7 @@ public final class PostOffice {
                 bag(links, memberId).linkChanged();
                 EventLoopLoop.execute(loop, beginTurn);
             });
-            links.loop().schedule(() -> tick(links), TICK_MILLIS);
+            links.loop().scheduleTick(() -> tick(links), TICK_MILLIS);
         }
     }
 
@@ -234,7 +234,7 @@ public final class PostOffice {
     }
 
     private void tick(DataLoop over) {
-        over.loop().schedule(() -> tick(over), TICK_MILLIS);
+        over.loop().scheduleTick(() -> tick(over), TICK_MILLIS);
         sendAll();
         Topology topology = over.node().ring().topology();
         bags.entrySet().removeIf(bag -> bag.getValue().isIdle() && topology.indexOf(bag.getKey()) < 0);

@@ -17,8 +17,11 @@ public final class LongTurns {
     public static final int LONG_MILLIS = 20;
     static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(LONG_MILLIS);
 
-    /** So each long turn is seen once at an age between this and twice this. */
+    /** Each long turn is seen once, at this age at the earliest. */
     static final long LOOK_NANOS = LONG_NANOS / 2;
+
+    /** And at this age at the latest. */
+    static final long LOOK_NANOS_MAX = LONG_NANOS * 9 / 10;
 
     private static final long IDLE_NANOS = 10 * LOOK_NANOS;
     private static final long SLEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,8 +56,12 @@ public final class LongTurns {
     private void watch() {
         while (!isStopped) {
             long nowNanos = System.nanoTime();
-            timers.forEach(timer -> timer.look(nowNanos));
-            LockSupport.parkNanos(nowNanos - lastTurnNanos > IDLE_NANOS ? SLEEP_NANOS : LOOK_NANOS);
+            long restNanos = nowNanos - lastTurnNanos > IDLE_NANOS ? SLEEP_NANOS : LOOK_NANOS_MAX;
+            for (TurnTimer timer : timers) {
+                timer.look(nowNanos);
+                restNanos = Math.min(restNanos, timer.nanosUntilLook(nowNanos));
+            }
+            LockSupport.parkNanos(restNanos);
         }
     }
 

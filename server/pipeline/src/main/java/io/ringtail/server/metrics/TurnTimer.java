@@ -14,8 +14,8 @@ public final class TurnTimer {
     /** The collector's clock is not read in each turn. So a pause may count that has ended so long before the turn. */
     private static final long CLOCK_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** A sample takes a millisecond or two. An overloaded node, whose turns are all long, gets one a second. */
-    private static final long NANOS_PER_SAMPLE = TimeUnit.SECONDS.toNanos(1);
+    /** A sample takes a millisecond or two. An overloaded node, whose turns are all long, gets few of them. */
+    private static final long NANOS_PER_SAMPLE = TimeUnit.SECONDS.toNanos(10);
 
     private static final long SAVED_NANOS_MAX = 32 * NANOS_PER_SAMPLE;
 
@@ -83,6 +83,13 @@ public final class TurnTimer {
 
     private static long processorNanosOf(Thread loop) {
         return ManagementFactory.getThreadMXBean().getThreadCpuTime(loop.threadId());
+    }
+
+    /** When a turn that is too young yet has to be looked at again. For the watching thread. */
+    long nanosUntilLook(long nowNanos) {
+        long beginNanos = turnNanos.get();
+        boolean isYoung = beginNanos != NO_TURN && nowNanos - beginNanos < LongTurns.LOOK_NANOS;
+        return isYoung ? beginNanos + LongTurns.LOOK_NANOS_MAX - nowNanos : Long.MAX_VALUE;
     }
 
     /** Takes one sample of a turn that is on its way to being long. For the watching thread. */

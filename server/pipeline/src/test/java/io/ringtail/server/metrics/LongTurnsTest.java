@@ -48,6 +48,15 @@ class LongTurnsTest {
     }
 
     @Test
+    void aYoungTurnIsLookedAtAgainBeforeItIsLong() {
+        timer.begin(beginNanos);
+        long ageNanos = LongTurns.LOOK_NANOS - 1;
+
+        assertThat(ageNanos + timer.nanosUntilLook(beginNanos + ageNanos))
+                .isBetween(LongTurns.LOOK_NANOS, LongTurns.LONG_NANOS - 1);
+    }
+
+    @Test
     void aShortTurnIsNotKept() {
         timer.begin(beginNanos);
         timer.end(beginNanos + LongTurns.LONG_NANOS - 1);

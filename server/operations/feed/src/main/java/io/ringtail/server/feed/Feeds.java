@@ -82,7 +82,7 @@ public final class Feeds {
         follow();
         isTicking = !isClosed && !parts.node.catalog().current().feeds().isEmpty();
         if (isTicking) {
-            links.loop().schedule(this::tick, TICK_MILLIS);
+            links.loop().scheduleTick(this::tick, TICK_MILLIS);
         }
     }
 

@@ -106,7 +106,7 @@ public final class NodeSearch {
         look();
         if (!isTicking) {
             isTicking = true;
-            loop.schedule(this::tick, TICK_MILLIS);
+            loop.scheduleTick(this::tick, TICK_MILLIS);
         }
     }
 
@@ -118,7 +118,7 @@ public final class NodeSearch {
             tidy();
         }
         if (isTicking) {
-            loop.schedule(this::tick, TICK_MILLIS);
+            loop.scheduleTick(this::tick, TICK_MILLIS);
         }
     }
 
