@@ -369,6 +369,11 @@ public final class Settlement implements Books {
         }
         compared = new Horizon(through, epoch);
         keepProgress();
+        if (through < Math.max(times.horizon(), Math.max(horizon.hlc(), cleanedForHlc))) {
+            // Some member runs on an old copy, and has closed less than was forgotten. An old value that is missing
+            // here may then have expired later. Taken for superseded, it would leave its counts without an expiry.
+            return;
+        }
         SettledTimes.ByPartition known = times.byPartition();
         long[] whole = known.whole().clone();
         raise(now, whole, through);

@@ -149,6 +149,18 @@ class SettlementTest {
         assertThat(settlement.horizon()).as("it outdates no copy").isEqualTo(Horizon.NONE);
     }
 
+    @Test
+    void aComparisonThroughLessThanTheHorizonSupersedesNothing() throws IOException {
+        adopt(four());
+        settlement.heardOf(new Horizon(200, 1));
+
+        comparedWithAll(four(), 100);
+        assertThat(isGiven(0, 50)).isEqualTo(Acceptance.ACCEPTED);
+
+        comparedWithAll(four(), 200);
+        assertThat(isGiven(1, 50)).isEqualTo(Acceptance.REFUSED);
+    }
+
     /** Its writes would begin with a floor, which hides what only the former replica holds. */
     @Test
     void aReplicaByForceHasNoHorizonAfterARestart() {
