@@ -24,7 +24,7 @@ public interface ChainRules {
      */
     void maybeTakeLock(Key key, boolean awaitsLeader);
 
-    /** Counts a replay that the job begins. Returns false if it has begun so many that pauses may be what undoes them. */
+    /** Counts a replay that the job begins. Returns false if it has begun so many that pauses may undo them. */
     boolean mayReplayInSteps();
 
     boolean has(Flaw flaw);

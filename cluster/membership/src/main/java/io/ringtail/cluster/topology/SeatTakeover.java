@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 
 /**
  * Lets newcomers take seats of members that hold too much, so that nobody else needs a copy. The replica sets with the
- * fewest partitions go first. Those are what the last newcomer has split off, so nodes that join three racks in turn end
- * up in one team. Confined to one plan.
+ * fewest partitions go first. Those are what the last newcomer has split off, so nodes that join three racks in turn
+ * end up in one team. Confined to one plan.
  */
 final class SeatTakeover {
     /** A member may be off its share by this part of it, so that a replica set is not split. */

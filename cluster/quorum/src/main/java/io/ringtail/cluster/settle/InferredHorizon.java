@@ -3,9 +3,9 @@ package io.ringtail.cluster.settle;
 /**
  * The horizon that all members know of, in a cluster whose gossip does not carry horizons yet.
  *
- * <p>A member becomes whole through a time only after it has heard that all have closed that time. So once all are whole
- * through a time that nobody had closed in some earlier reports, all have heard later reports. Those show at least the
- * same horizon, unless a restart or another epoch has taken it back. Confined to the control loop.
+ * <p>A member becomes whole through a time only after it has heard that all have closed that time. So once all are
+ * whole through a time that nobody had closed in some earlier reports, all have heard later reports. Those show at
+ * least the same horizon, unless a restart or another epoch has taken it back. Confined to the control loop.
  */
 final class InferredHorizon {
     /**
