@@ -23,10 +23,10 @@ final class SimulatedScale {
     private static final int OPERATIONS_PER_CLIENT = 60;
 
     /**
-     * Clients in cluster mode cause so few messages that one second with another confirming replica would decide which
-     * node is the busiest. So they are counted for so many times as long.
+     * Most loads cause so few messages that one second with another confirming replica would decide which node is the
+     * busiest. So all but the pipelines of plain clients are counted for so many times as long.
      */
-    private static final int CLUSTER_MODE_FACTOR = 3;
+    private static final int FEW_MESSAGES_FACTOR = 3;
 
     private final GrownCluster cluster;
     private final Mix mix;
@@ -72,7 +72,7 @@ final class SimulatedScale {
         cluster.rest();
         // Nodes learn how long answers take under this load, and keep the collections that it reads.
         Counts ignored = cluster.load(clientsEach, batches / 2, pipeline, batchFor);
-        int counted = mode == ClientMode.CLUSTER ? CLUSTER_MODE_FACTOR * batches : batches;
+        int counted = mode == ClientMode.CLUSTER || pipeline == 1 ? FEW_MESSAGES_FACTOR * batches : batches;
         return cluster.load(clientsEach, counted, pipeline, batchFor);
     }
 }

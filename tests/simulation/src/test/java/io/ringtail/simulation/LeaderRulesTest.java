@@ -28,8 +28,8 @@ class LeaderRulesTest {
         "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
         "LEADER_READS_ALONE, 15",
-        "OLD_TERM_ACCEPTED, 171",
-        "STORED_BEFORE_COMMITTED, 17",
+        "OLD_TERM_ACCEPTED, 19",
+        "STORED_BEFORE_COMMITTED, 10",
         "UNKNOWN_WRITE_REPEATED, 56"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {

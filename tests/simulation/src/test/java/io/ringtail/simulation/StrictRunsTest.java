@@ -54,8 +54,8 @@ class StrictRunsTest {
     @ParameterizedTest
     @CsvSource({
         "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 48",
-        "LEADER_READS_ALONE, QUEUES, QueueOrder, 17",
-        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 18",
+        "LEADER_READS_ALONE, QUEUES, QueueOrder, 299",
+        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 33",
         "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 24",
         "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder, 9014",
         "FAILED_JOB_KEPT, QUEUES, QueueOrder, 9015"
