@@ -1,5 +1,10 @@
 package io.ringtail.engine.io;
 
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Says to the kernel what will be done with memory, by madvise(2).
  *
@@ -17,7 +22,11 @@ public final class MemoryAdvice {
 
     private static final int MADV_POPULATE_WRITE = 23;
 
-    private static final long MADVISE = LinuxCalls.find("madvise");
+    /** The numbers above are those of Linux. Reads call this, and {@link LinuxCalls#call} would leave garbage. */
+    private static final @Nullable MethodHandle MADVISE = LinuxCalls.find("madvise") == LinuxCalls.NONE
+            ? null
+            : CLibrary.find("madvise", FunctionDescriptor.of(
+                    ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
 
     private MemoryAdvice() {}
 
@@ -64,6 +73,10 @@ public final class MemoryAdvice {
     }
 
     private static boolean advise(long address, long size, int advice) {
-        return LinuxCalls.call(MADVISE, address, size, advice, 0) == 0;
+        try {
+            return MADVISE != null && (int) MADVISE.invokeExact(address, size, advice) == 0;
+        } catch (Throwable e) {
+            throw new AssertionError("a call of madvise", e);
+        }
     }
 }
