@@ -100,6 +100,10 @@ public final class ScaleCommand extends Subcommand {
         requireWithin("--keys", keysEach, 1, Integer.MAX_VALUE / 200);
         List<Mix> ignored = Mix.named(mixes, Mix.known());
         List<Integer> ascending = sizes.stream().distinct().sorted().toList();
+        if (!isSimulated) {
+            int sum = ascending.stream().mapToInt(Integer::intValue).sum();
+            requireWithin("the sum of --nodes", sum, 3, 2 * REAL_NODES_MAX);
+        }
         if (isSimulated && plot != null) {
             throw new IllegalArgumentException("--plot needs the CPU times of real nodes, and not --simulated");
         }

@@ -149,7 +149,7 @@ final class TeamPlanner {
         return Arrays.stream(order).filter(member -> loads[member] == 0).toArray();
     }
 
-    /** Other members copy only what it takes beyond that to give each its share. */
+    /** Gives the takers seats, reorders the teams, and plans whatever is still uneven. */
     private List<List<Integer>> withSeatsFor(int[] takers, List<List<Integer>> start) {
         List<List<Integer>> teams = new ArrayList<>(start);
         Arrays.stream(takers).forEach(new SeatTakeover(teams, turns, fair(size))::admit);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param <W> what runs a wave
  */
 final class ReadWaves<W> {
-    /** A wave that waits for a disk, a lock or a far replica holds up others for no longer. */
+    /** The most that a wave holds up other reads while it waits for a disk, a lock or a far replica. */
     private static final int WAIT_MILLIS_MAX = 4;
 
     /** With so many, a message costs little beside the reads. */
