@@ -17,9 +17,9 @@ final class EncodedCommands {
         ByteBuffer in = written.duplicate().flip().position(start);
         // MULTI has no key.
         while (count(in) == 1) {
-            byte[] ignored = word(in);
+            skipWord(in);
         }
-        byte[] ignored = word(in);
+        skipWord(in);
         byte[] key = word(in);
         return HashSlot.of(key, 0, key.length);
     }
@@ -35,6 +35,11 @@ final class EncodedCommands {
             commands.add(words);
         }
         return commands;
+    }
+
+    private static void skipWord(ByteBuffer in) {
+        int size = count(in);
+        in.position(in.position() + size + LINE_END);
     }
 
     private static byte[] word(ByteBuffer in) {

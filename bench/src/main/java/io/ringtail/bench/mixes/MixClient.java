@@ -110,9 +110,9 @@ final class MixClient implements Client {
         int start = out.position();
         for (int attempt = 0; attempt < DRAWS_MAX; attempt++) {
             Operation operation = draw();
-            operation.template().expand(draws, out.position(start));
+            boolean isWhole = operation.template().expandIn(slots, draws, out.position(start));
             draws.endOperation();
-            if (slots == null || slots.get(EncodedCommands.firstSlot(out, start))) {
+            if (isWhole) {
                 owed += operation.template().commandCount();
                 return operation;
             }

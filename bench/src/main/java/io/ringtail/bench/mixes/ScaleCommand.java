@@ -54,7 +54,7 @@ public final class ScaleCommand extends Subcommand {
     private List<Integer> pipelines = List.of(1, 16);
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "of each of the five measurements of a row")
-    private double seconds = 1;
+    private double seconds = 2;
 
     @Option(names = "--warmup-seconds", paramLabel = "SECONDS", description = "for each node of Ringtail")
     private double warmupSeconds = 40;

@@ -3,11 +3,13 @@ package io.ringtail.bench.mixes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands with placeholders, such as {@code HSET user:{uniform:1000} name {text:24}; EXPIRE user:{same} 60}. A word is
@@ -35,6 +37,7 @@ final class Template {
 
     private final String source;
     private final Piece[] pieces;
+    private final int piecesThroughKey;
     private final int commandCount;
     private final int sizeMax;
 
@@ -42,6 +45,7 @@ final class Template {
     Template(String text) {
         source = text;
         List<Piece> parsed = new ArrayList<>();
+        int throughKey = Integer.MAX_VALUE;
         String[] commands = text.split(";", -1);
         for (String command : commands) {
             if (command.isBlank()) {
@@ -59,11 +63,13 @@ final class Template {
                 continue;
             }
             add(parsed, new Constant(bytes("*" + words.length + "\r\n")));
-            for (String word : words) {
-                add(parsed, parseWord(word));
+            for (int i = 0; i < words.length; i++) {
+                add(parsed, parseWord(words[i]));
+                throughKey = i == 1 ? Math.min(throughKey, parsed.size()) : throughKey;
             }
         }
         pieces = parsed.toArray(Piece[]::new);
+        piecesThroughKey = Math.min(throughKey, pieces.length);
         commandCount = commands.length;
         sizeMax = parsed.stream().mapToInt(Template::sizeMaxOf).sum();
     }
@@ -167,8 +173,28 @@ final class Template {
 
     /** Appends the encoded commands to {@code out}. */
     void expand(Draws draws, ByteBuffer out) {
-        for (Piece piece : pieces) {
-            switch (piece) {
+        expand(0, pieces.length, draws, out);
+    }
+
+    /**
+     * Stops behind the first key and returns false if that key is in none of the slots. In a large cluster most draws
+     * end so, and must cost little.
+     *
+     * @param slots null for all
+     */
+    boolean expandIn(@Nullable BitSet slots, Draws draws, ByteBuffer out) {
+        int start = out.position();
+        expand(0, piecesThroughKey, draws, out);
+        if (slots != null && !slots.get(EncodedCommands.firstSlot(out, start))) {
+            return false;
+        }
+        expand(piecesThroughKey, pieces.length, draws, out);
+        return true;
+    }
+
+    private void expand(int first, int end, Draws draws, ByteBuffer out) {
+        for (int i = first; i < end; i++) {
+            switch (pieces[i]) {
                 case Constant constant -> out.put(constant.bytes);
                 case Text text -> {
                     putLength(out, text.size);

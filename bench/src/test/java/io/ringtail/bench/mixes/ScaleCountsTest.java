@@ -38,7 +38,7 @@ final class ScaleCountsTest {
             }
             // A mix of one key cannot be spread over clients in cluster mode, so another mix gives their cost.
             Counts direct = new SimulatedScale(cluster, "sessions").count(ClientMode.CLUSTER, CLIENTS_EACH, 1);
-            for (String mix : List.of("timelines", "leaderboard")) {
+            for (String mix : List.of("timelines", "leaderboard", "tasks", "profiles")) {
                 Counts plain = new SimulatedScale(cluster, mix).count(ClientMode.PLAIN, CLIENTS_EACH, 1);
                 System.out.println(mix + ": " + plain);
                 assertThat(plain.socketWrites() - direct.socketWrites())

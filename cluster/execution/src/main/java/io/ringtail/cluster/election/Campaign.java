@@ -48,7 +48,10 @@ public final class Campaign {
     static final long TICK_MILLIS = 50;
 
     private static final long DRAIN_LOOK_MILLIS = 2;
-    private static final long RETRY_MILLIS = 20;
+    /** In a planned change an election is lost only because a voter is a moment behind, so the first waits are short. */
+    private static final long RETRY_MILLIS = 5;
+
+    private static final int RETRY_DOUBLINGS_MAX = 6;
 
     /** How long another replica has to be the better leader. Members do not see a death at the same moment. */
     private static final long OUTRANKED_MILLIS = 150;
@@ -416,7 +419,7 @@ public final class Campaign {
             }
         }
         List<Shard> lost = wanted.stream().filter(shard -> !election.won.contains(shard)).toList();
-        lostInRow = lost.isEmpty() ? 0 : Math.min(lostInRow + 1, 4);
+        lostInRow = lost.isEmpty() ? 0 : Math.min(lostInRow + 1, RETRY_DOUBLINGS_MAX);
         if (!lost.isEmpty()) {
             // Rivals wait for different times.
             at.loop.schedule(() -> {

@@ -25,6 +25,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,10 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class FetchedSource implements Source {
-    /** Elements that a read gathers here. For more it goes to a worker, which reads page after page. */
-    private static final int GATHERED_UNLOCKED_MAX = 1024;
+    
+
+    /** Of a millisecond each. */
+    private static final int WAITS_FOR_PACKING_MAX = 3;
 
     private final RunContext context;
     private final Quorums quorums;
@@ -152,7 +155,7 @@ final class FetchedSource implements Source {
 
     private List<byte[]> gatherOutside(Key key, Record header, long fromHash, int wanted, boolean toChange) {
         ClientState client = context.client();
-        if (wanted > GATHERED_UNLOCKED_MAX && !client.intent.writes() && !client.staysOnLoop()) {
+        if (wanted > MemberGathering.BRIEF_MAX && !client.intent.writes() && !client.staysOnLoop()) {
             throw Pause.WORKER.restart();
         }
         if (client.isPlaced()) {
@@ -174,7 +177,7 @@ final class FetchedSource implements Source {
         ClientState client = context.client();
         if (client.isLed()) {
             SortedElements own = fetcher.isCurrent(client, key)
-                    ? context.overlay.residents().packed(key, header, context.section.nowMillis())
+                    ? ownElements(key, header)
                     : null;
             // A stray may have come while they were copied.
             return fetcher.isCurrent(client, key) ? own : null;
@@ -185,7 +188,7 @@ final class FetchedSource implements Source {
                 || client.pending.mayLackWrite(key)) {
             return null;
         }
-        SortedElements own = context.overlay.residents().packed(key, header, context.section.nowMillis());
+        SortedElements own = ownElements(key, header);
         if (own == null) {
             return null;
         }
@@ -193,6 +196,20 @@ final class FetchedSource implements Source {
         if (!own.hasDigest(digest.actor())) {
             // Another event loop has just changed an element.
             throw missing(ValuePart.ALL);
+        }
+        return own;
+    }
+
+    /** A short wait for the packing costs less than a walk of the same elements at a quorum. */
+    private @Nullable SortedElements ownElements(Key key, Record header) {
+        ClientState client = context.client();
+        SortedElements own = context.overlay.residents().packed(key, header, context.section.nowMillis());
+        int waits = client.findings().retryCount();
+if (own == null
+                && client.suspension() == null
+                && waits < WAITS_FOR_PACKING_MAX
+                && context.overlay.residents().packing(key) instanceof Runnable packing && (waits > 0 || Objects.requireNonNull(context.peers).loop().offload(packing))) {
+            throw Pause.LATER.restart();
         }
         return own;
     }

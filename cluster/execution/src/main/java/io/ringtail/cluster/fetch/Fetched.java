@@ -84,6 +84,10 @@ public final class Fetched {
         return number;
     }
 
+    public boolean awaitsLongGathering() {
+        return pendingGathering() instanceof MemberGathering pending && pending.isLong();
+    }
+
     public int count() {
         return count;
     }

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Bounded by {@value #MAX_BYTES} bytes. Confined to its loop.
  */
 public final class MemberGathering extends Gathering {
+    /** Elements that a read gathers on an event loop. For more it goes to a worker, which reads page after page. */
+    public static final int BRIEF_MAX = 1024;
+
     /** Bytes of members that wait in memory for one command of an event loop. */
     static final int MAX_BYTES = 64 << 20;
 
@@ -59,6 +62,10 @@ public final class MemberGathering extends Gathering {
     /** Whether it is what a command asks for that is begun again, from whatever hash. */
     public boolean isOf(Key asked, int wanted, boolean asksToChange) {
         return members.wanted == wanted && toChange == asksToChange && asked.isSame(key);
+    }
+
+    boolean isLong() {
+        return members.wanted > BRIEF_MAX;
     }
 
     /** The members, those at which it began first. */

@@ -58,6 +58,11 @@ public final class SlotReaders {
         return Places.NOBODY;
     }
 
+    /** An older member would gather a collection of any size under the lock of its slot. */
+    public boolean givesUpLongWalks(long memberId) {
+        return memberId == Places.SELF || peers.leaders().at.calls.version(memberId) >= ProtocolVersion.FORWARDED_READS;
+    }
+
     private boolean suits(Ring now, long memberId, LongPredicate isAvoided) {
         return peers.leaders().at.calls.version(memberId) >= ProtocolVersion.FORWARDED_READS
                 && peers.reachability().isReachable(memberId)

@@ -39,16 +39,6 @@ final class AnswersAhead {
         return soleId == 0 ? otherwise : soleId;
     }
 
-    /** Whether a node that is no replica waits for an answer. */
-    boolean includeStranger(List<Long> replicas) {
-        for (int i = 0; i < answers.size(); i++) {
-            if (!replicas.contains(answers.get(i).memberId())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     MessageWriter appendTo(MessageWriter proposal, long memberId, Proposing shared) {
         for (int i = 0; i < answers.size(); i++) {
             if (answers.get(i).memberId() == memberId) {

@@ -144,11 +144,19 @@ final class ProposalRound implements Calls.Callback {
     }
 
     private long chooseHurried() {
-        // Commands from many nodes arrive one by one, so their load shows as small proposals that overlap.
-        boolean trickles = shared.pendingEntries > batch.parts.size() && answers.includeStranger(votes.members);
-        long secondId = second().chooseFor(trickles ? SecondReplica.COMMANDS_MIN : batch.commandCount());
+        long secondId = second().chooseFor(load());
         long memberId = secondId == 0 ? 0 : answers.soleMember(votes.members, secondId);
         return memberId != 0 && at.speaksWith(memberId) ? memberId : 0;
+    }
+
+    /** In commands. A cluster of three has other messages for both followers in most turns, and gains less by a wait. */
+    private int load() {
+        if (shards.ring.topology().members().size() <= votes.members.size()) {
+            return batch.commandCount();
+        }
+        // Commands from many nodes arrive one by one, so their load shows as small proposals that overlap.
+        boolean trickles = shared.pendingEntries > batch.parts.size();
+        return trickles ? SecondReplica.COMMANDS_MIN : batch.commandCount() + at.quorums.unconfirmedReads();
     }
 
     private SecondReplica second() {

@@ -108,8 +108,8 @@ final class Proposing {
 
         /** A replica that misses this asks for a new term. */
         private void sendForgotten() {
+            toForget.forEach(forgetsInTurn ? at.calls::tell : at.calls::tellUnhurried);
             forgetsInTurn = false;
-            toForget.forEach(at.calls::tell);
             toForget.clear();
         }
     }

@@ -80,8 +80,17 @@ public final class Shards {
             long name = new Key().set(0, prefix.getBytes(StandardCharsets.UTF_8)).token();
             Seat[] table = new Seat[alike.replicas().size()];
             List<List<Integer>> leaders = LeaderOrder.of(ring, alike.replicas());
-            Arrays.setAll(table, partition -> seat(shardOfId.apply(name << Shard.PARTITION_BITS | partition),
-                    alike.replicas().get(partition), leaders.get(partition), councils));
+            for (int partition = 0; partition < table.length; partition++) {
+                Shard shard = shardOfId.apply(name << Shard.PARTITION_BITS | partition);
+                ReplicaSet set = alike.replicas().get(partition);
+                // Clients wait for this at each epoch, and most partitions have the replicas of the one before.
+                boolean continuesRun = partition > 0
+                        && set.index() == table[partition - 1].replicas.index()
+                        && leaders.get(partition).equals(leaders.get(partition - 1));
+                table[partition] = continuesRun
+                        ? new Seat(shard, set, table[partition - 1].council, table[partition - 1].candidates)
+                        : seat(shard, set, leaders.get(partition), councils);
+            }
             tables.add(new Table(table, alike.strict()));
             seats.addAll(Arrays.asList(table));
             alike.keyspaces().forEach(keyspace -> byKeyspace.put(keyspace, tables.getLast()));

@@ -4,8 +4,8 @@ import io.ringtail.cluster.topology.Topology;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The order in which the replicas of each partition should lead it. All nodes come to the same one. Pure. */
@@ -17,17 +17,21 @@ public final class LeaderOrder {
      * @return by partition, indexes into the topology's members
      */
     public static List<List<Integer>> of(Ring ring, List<ReplicaSet> replicas) {
-        List<List<Integer>> orders = replicas.stream()
-                .<List<Integer>>map(set -> Arrays.stream(set.preference(), 0, set.count())
-                        .boxed()
-                        .collect(Collectors.toCollection(ArrayList::new)))
-                .toList();
+        IdentityHashMap<ReplicaSet, List<Integer>> members = new IdentityHashMap<>();
+        List<List<Integer>> orders = new ArrayList<>(replicas.size());
+        for (ReplicaSet set : replicas) {
+            orders.add(new ArrayList<>(members.computeIfAbsent(set, LeaderOrder::membersOf)));
+        }
         if (ring.topology().hasTeams()) {
             splitAmongFollowers(ring, replicas, orders);
         } else if (!ring.datacenters().areSeveral()) {
             putMastersFirst(ring, replicas, orders);
         }
         return orders;
+    }
+
+    private static List<Integer> membersOf(ReplicaSet set) {
+        return Arrays.stream(set.preference(), 0, set.count()).boxed().toList();
     }
 
     /** The owner leads. When it is down, each of its near followers leads an equal run of its partitions. */
@@ -40,10 +44,12 @@ public final class LeaderOrder {
             int before = replicas.get(partition).countBefore();
             if (before > 0) {
                 int owner = order.getFirst();
-                int near = (int) order.subList(0, before).stream()
-                        .takeWhile(member -> ring.datacenters().of(member)
-                                == ring.datacenters().of(owner))
-                        .count();
+                int near = 1;
+                while (near < before
+                        && ring.datacenters().of(order.get(near))
+                                == ring.datacenters().of(owner)) {
+                    near++;
+                }
                 Collections.rotate(order.subList(1, near), -(passed[owner]++ * (near - 1) / counts[owner]));
             }
         }

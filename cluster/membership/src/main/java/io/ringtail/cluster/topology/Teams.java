@@ -3,7 +3,6 @@ package io.ringtail.cluster.topology;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -144,9 +143,12 @@ record Teams(List<List<Long>> followers, @Nullable Plan plan) {
             if (teams.size() != partitions) {
                 throw new IllegalArgumentException(teams.size() + " teams for " + partitions + " partitions");
             }
-            // Most partitions share the list of their team.
-            Set<List<Long>> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
-            teams.stream().filter(distinct::add).forEach(team -> check(team, isOnRing));
+            // Partitions have their teams in runs.
+            for (int i = 0; i < partitions; i++) {
+                if (i == 0 || !teams.get(i).equals(teams.get(i - 1))) {
+                    check(teams.get(i), isOnRing);
+                }
+            }
         }
     }
 

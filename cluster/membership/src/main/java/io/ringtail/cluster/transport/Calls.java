@@ -178,6 +178,12 @@ public final class Calls {
         return transport.send(memberId, request.bytes(), 0, request.size());
     }
 
+    /** {@link #tell} by {@link Transport#sendUnhurried}. */
+    public boolean tellUnhurried(long memberId, MessageWriter request) {
+        request.setLong(ID_OFFSET, 0);
+        return transport.sendUnhurried(memberId, request.bytes(), 0, request.size());
+    }
+
     /** Sends an answer that has nothing but its id. */
     public static void answer(ReplyPath to, MessageType type, long id) {
         MessageWriter answer = beginReply(new MessageWriter(), type, id);

@@ -35,8 +35,10 @@ public final class Pings {
     /** Fifty pings a second for the first event loop. */
     private static final int FIRST_MILLIS_PER_LINK = 20;
 
-    /** Twenty for the control loop, whose links that loop's doubts wake. */
-    private static final int CONTROL_MILLIS_PER_LINK = 50;
+    /** Five for the control loop of a large cluster. Gossip uses its links, and the first loop's doubts wake them. */
+    private static final int CONTROL_MILLIS_PER_LINK = 200;
+    /** With so many peers the control links never rest. */
+    private static final int TEAM_PEERS = 2;
 
     /** Ten pings a second for all other loops together. */
     private static final int OTHER_MILLIS_PER_LINK = 100;
@@ -49,10 +51,16 @@ public final class Pings {
 
         /** Between two pings of an unused link, at a node with so many peers and event loops. */
         public int intervalMillis(int peers, int loops) {
-            long millisPerLink = this == CONTROL ? CONTROL_MILLIS_PER_LINK : FIRST_MILLIS_PER_LINK;
-            return this == OTHER_LOOP
-                    ? Math.clamp(OTHER_MILLIS_PER_LINK * (loops - 1L) * peers, WATCHING_MILLIS_MAX, INTERVAL_MILLIS_MAX)
-                    : Math.clamp(millisPerLink * peers, INTERVAL_MILLIS_MIN, WATCHING_MILLIS_MAX);
+            return switch (this) {
+                case CONTROL -> watching((long) CONTROL_MILLIS_PER_LINK * (peers - TEAM_PEERS));
+                case FIRST_LOOP -> watching((long) FIRST_MILLIS_PER_LINK * peers);
+                case OTHER_LOOP ->
+                    Math.clamp(OTHER_MILLIS_PER_LINK * (loops - 1L) * peers, WATCHING_MILLIS_MAX, INTERVAL_MILLIS_MAX);
+            };
+        }
+
+        private static int watching(long millis) {
+            return Math.clamp(millis, INTERVAL_MILLIS_MIN, WATCHING_MILLIS_MAX);
         }
     }
 

@@ -64,6 +64,7 @@ final class Confirmations {
     long confirmed;
 
     long doubted;
+    long asked;
 
     Confirmations(QuorumContext node, WriteSender writes, Hedges hedges, Neighbours neighbours) {
         this.node = node;
@@ -111,6 +112,7 @@ final class Confirmations {
         }
         if (plan.count > 0) {
             int read = group.add(replyIndex, key.token(), plan.count);
+            asked += plan.count;
             boolean isStamped = stamp != null && isStill(stamp, base, count, key);
             for (int i = 0; i < plan.count; i++) {
                 Outbox outbox = neighbours.outbox(plan.asked[i]);
@@ -137,6 +139,7 @@ final class Confirmations {
     /** The reply is of no use while an entry of its key is open. But the client's next commands need not wait. */
     private boolean doubtWhenSettled(Key key, ReadGroup group, int replyIndex) {
         int read = group.add(replyIndex, key.token(), 1);
+        asked++;
         doubted++;
         node.data().unapplied().await(key.token(), key.token(), SETTLING_MILLIS, node.loop(), isSettled -> {
             node.outboxes().beginTurn();

@@ -375,6 +375,11 @@ public final class Quorums {
         return confirmations.confirmed;
     }
 
+    /** The confirmations that this loop waits for. */
+    public int unconfirmedReads() {
+        return (int) (confirmations.asked - confirmations.confirmed - confirmations.doubted);
+    }
+
     /** Reads that were to be answered so, and were repeated. */
     public long readsDoubted() {
         return confirmations.doubted;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes {@link KeptElements} of the sets and hashes that commands scan, and keeps them current. An event loop only asks
- * for them. The worker that gets its command packs them, or else the store's maintenance does. Guarded by their
+ * for them. A thread that may wait packs them for its command, or else the store's maintenance does. Guarded by their
  * stripe, which the methods take that say so.
  */
 final class ElementPacker {
@@ -28,6 +28,7 @@ final class ElementPacker {
     private static final int RECORDS_MAX = 4 * COUNT_MAX;
 
     private static final int WANTED_MAX = 4096;
+
     private static final long UNFIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** No element that is packed expires, so any time will do. */
@@ -108,6 +109,16 @@ final class ElementPacker {
             residents.add(kept);
             wanted.add(kept);
             host.wake();
+        }
+        return null;
+    }
+
+    /** Null if the collection is unfit, or if there is no room for it. */
+    @Nullable
+    Runnable packing(Key key) {
+        if (residents.find(key) instanceof KeptElements kept && kept.state != State.UNFIT) {
+            Key own = kept.key(new Key());
+            return () -> pack(own);
         }
         return null;
     }

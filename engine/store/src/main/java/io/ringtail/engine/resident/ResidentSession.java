@@ -128,6 +128,20 @@ public final class ResidentSession implements ResidentCursor.Meter {
         return found;
     }
 
+    /**
+     * After {@link #packed} has found nothing: the work that packs the elements, for any thread that may wait. Null if
+     * they cannot be packed.
+     */
+    public @Nullable Runnable packing(Key of) {
+        ResidentStripe residents = all.of(of);
+        residents.lock();
+        try {
+            return residents.packer.packing(of);
+        } finally {
+            residents.unlock();
+        }
+    }
+
     private @Nullable SortedElements copyOf(Key of, Record header, long nowMillis) {
         ResidentStripe residents = all.of(of);
         residents.lock();

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,28 @@ final class ForwardedReadsTest {
                     .as("the replies are the values")
                     .isTrue();
         });
+    }
+
+    /** A hash with a field that expires is not packed, so it is walked page by page. */
+    @Test
+    void aLongWalkBehindAWriteLeavesTheGroupForAWorker() {
+        at(0, client -> {
+            client.hset("long", IntStream.range(0, 2000).boxed().collect(Collectors.toMap(i -> "f" + i, _ -> "v")));
+            client.hexpire("long", 100_000, "f0");
+        });
+        atEachNode(client -> {
+            long before = workerRuns(client);
+            Pipeline pipeline = client.pipelined();
+            pipeline.hset("long", "f1", "w");
+            Response<Map<String, String>> fields = pipeline.hgetAll("long");
+            pipeline.sync();
+            assertThat(fields.get()).hasSize(2000).containsEntry("f1", "w");
+            assertThat(workerRuns(client)).isGreaterThan(before);
+        });
+    }
+
+    private static long workerRuns(Jedis client) {
+        return Long.parseLong(client.info("stats").replaceAll("(?s).*cold_reads:([0-9]+).*", "$1"));
     }
 
     @ParameterizedTest

@@ -55,14 +55,19 @@ public final class LongTurns {
 
     private void watch() {
         while (!isStopped) {
-            long nowNanos = System.nanoTime();
-            long restNanos = nowNanos - lastTurnNanos > IDLE_NANOS ? SLEEP_NANOS : LOOK_NANOS_MAX;
-            for (TurnTimer timer : timers) {
-                timer.look(nowNanos);
-                restNanos = Math.min(restNanos, timer.nanosUntilLook(nowNanos));
-            }
-            LockSupport.parkNanos(restNanos);
+            LockSupport.parkNanos(lookAtAll());
         }
+    }
+
+    /** Returns the nanoseconds until the next look. The JVM compiles a method much sooner than the body of a loop. */
+    private long lookAtAll() {
+        long nowNanos = System.nanoTime();
+        long restNanos = nowNanos - lastTurnNanos > IDLE_NANOS ? SLEEP_NANOS : LOOK_NANOS_MAX;
+        for (TurnTimer timer : timers) {
+            timer.look(nowNanos);
+            restNanos = Math.min(restNanos, timer.nanosUntilLook(nowNanos));
+        }
+        return restNanos;
     }
 
     void noteTurn(long nowNanos) {

@@ -43,6 +43,8 @@ public enum CommandFlag {
     PICKS,
     /** Walks all elements of the collections that it reads. */
     WALKS,
+    /** A walk that only lists or counts the elements of its key, and so is brief on a small collection. */
+    LISTS,
     /** May read keys that a pattern names, so it keeps its place among all jobs of its client. */
     READS_BY_PATTERN,
     /** Changes a part of a string, which may be large. */

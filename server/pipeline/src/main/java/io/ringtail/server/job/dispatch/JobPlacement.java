@@ -202,6 +202,11 @@ final class JobPlacement {
             return local.leave(job);
         }
         client.pending.unshow(shownBefore);
+        if (followers != Followers.NONE && job.isBriefRead() && client.fetched.awaitsLongGathering()) {
+            // The writers of the slot would wait for each page of the walk.
+            fetcher.release(client);
+            return Wait.FOR_WORKER;
+        }
         if (cause == Reroute.FETCH && client.isPlaced()) {
             boolean isHere = !execution.borrowedLocks().tryMissing(client) && fetcher.fetchMissing(client);
             return isHere ? JobState.READY : Wait.CALLBACK;

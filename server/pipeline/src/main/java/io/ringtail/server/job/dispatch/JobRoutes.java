@@ -79,7 +79,12 @@ final class JobRoutes {
         }
         traits.add(Trait.EXCLUDES_WRITERS);
         note(Trait.NEEDS_LOCKS, needsLocks);
-        return Router.route(plan, traits, execution.owners().placesOf(client));
+        Route route = Router.route(plan, traits, execution.owners().placesOf(client));
+        boolean mayHoldUpOwner = job.isBriefRead()
+                && job.command().has(CommandFlag.LISTS)
+                && route instanceof Route.AtOwner owner
+                && !execution.owners().readers.givesUpLongWalks(owner.memberId());
+        return mayHoldUpOwner ? Route.QUORUM_READ : route;
     }
 
     private boolean mayTravel(Job job) {
@@ -271,11 +276,11 @@ final class JobRoutes {
                         && !reachesEverything(read.command()));
     }
 
-    /** Whether a read takes about as long as its reply is. A group gives up a read whose reply grows large. */
+    /** Whether a read takes about as long as its reply is. A group gives up a read that turns out to be long. */
     static boolean isBriefRead(Command command) {
         return command.usesNamedKeysOnly()
                 && Plan.hasOneKey(command)
-                && !command.has(CommandFlag.WALKS)
+                && (!command.has(CommandFlag.WALKS) || command.has(CommandFlag.LISTS))
                 && !command.has(CommandFlag.PICKS);
     }
 }

@@ -3,6 +3,7 @@ package io.ringtail.server.command.data;
 import static io.ringtail.engine.record.CollectionType.HASH;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
+import static io.ringtail.server.command.CommandFlag.LISTS;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WALKS;
 
@@ -84,13 +85,13 @@ final class HashCommands {
                 .flags(FAST)
                 .docs("2.0.0", "O(1)", "Counts the fields of a hash.", "key");
         table.addRead("hgetall", 2, call -> list(call, NAMES | VALUES))
-                .flags(WALKS)
+                .flags(WALKS, LISTS)
                 .docs("2.0.0", "O(N), N fields", "Lists the fields of a hash with their values.", "key");
         table.addRead("hkeys", 2, call -> list(call, NAMES))
-                .flags(WALKS)
+                .flags(WALKS, LISTS)
                 .docs("2.0.0", "O(N), N fields", "Lists the names of a hash's fields.", "key");
         table.addRead("hvals", 2, call -> list(call, VALUES))
-                .flags(WALKS)
+                .flags(WALKS, LISTS)
                 .docs("2.0.0", "O(N), N fields", "Lists the values of a hash.", "key");
         table.addChange("hincrby", 4, HashCommands::hincrby)
                 .flags(DENYOOM, FAST, READS_FIRST)

@@ -1,6 +1,7 @@
 package io.ringtail.server.command.data;
 
 import static io.ringtail.engine.record.CollectionType.SET;
+import static io.ringtail.server.command.CommandFlag.LISTS;
 import static io.ringtail.server.command.CommandFlag.PICKS;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WALKS;
@@ -46,10 +47,10 @@ final class SetWalkCommands {
 
     static void register(CommandTable table) {
         table.addRead("scard", 2, SetWalkCommands::scard)
-                .flags(WALKS)
+                .flags(WALKS, LISTS)
                 .docs("1.0.0", "O(N), N members", "Counts the members of a set.", "key");
         table.addRead("smembers", 2, SetWalkCommands::smembers)
-                .flags(WALKS)
+                .flags(WALKS, LISTS)
                 .docs("1.0.0", "O(N), N members", "Lists the members of a set.", "key");
         table.addRead("srandmember", -2, SetWalkCommands::srandmember)
                 .flags(PICKS)
