@@ -212,7 +212,7 @@ final class Confirmations {
                 isHere = true;
             } else if (neighbours.isReachable(member)) {
                 int at = others++;
-                while (at > 0 && neighbours.cost(nearest[at - 1]) > neighbours.cost(member)) {
+                while (at > 0 && neighbours.cost(nearest[at - 1], replicaSet) > neighbours.cost(member, replicaSet)) {
                     nearest[at] = nearest[at - 1];
                     at--;
                 }

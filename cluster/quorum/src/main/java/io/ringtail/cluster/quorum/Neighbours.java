@@ -120,6 +120,18 @@ final class Neighbours {
         return costs[index];
     }
 
+    /**
+     * The same, for the confirmation of a read of these replicas. If the own first follower is not among them, the
+     * replica before this node takes its place. So all nodes confirm equally much, also beside a busy leader.
+     */
+    double cost(int index, ReplicaSet replicas) {
+        int place = followerIndex < 0 || replicas.contains(followerIndex) ? 0 : replicas.placeBefore(selfIndex);
+        Ring of = Objects.requireNonNull(ring);
+        return place > 0 && replicas.preference()[place - 1] == index
+                ? nearness.costOfFollower(of, of.topology().members().get(index).id())
+                : cost(index);
+    }
+
     /** The member's outbox, which will be sent when this turn ends. */
     Outbox outbox(int index) {
         Outbox outbox = outboxByIndex[index];
