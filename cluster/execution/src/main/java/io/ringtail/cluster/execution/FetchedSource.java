@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class FetchedSource implements Source {
-    
-
     /** Of a millisecond each. */
-    private static final int WAITS_FOR_PACKING_MAX = 3;
+    private static final int PACKING_WAITS_MAX = 32;
+    /** The same for a job that holds up the others of its slot. */
+    private static final int LED_PACKING_WAITS_MAX = 2;
 
     private final RunContext context;
     private final Quorums quorums;
@@ -176,9 +176,7 @@ final class FetchedSource implements Source {
     public @Nullable SortedElements packed(Key key, Record header) {
         ClientState client = context.client();
         if (client.isLed()) {
-            SortedElements own = fetcher.isCurrent(client, key)
-                    ? ownElements(key, header)
-                    : null;
+            SortedElements own = fetcher.isCurrent(client, key) ? ownElements(key, header) : null;
             // A stray may have come while they were copied.
             return fetcher.isCurrent(client, key) ? own : null;
         }
@@ -204,12 +202,11 @@ final class FetchedSource implements Source {
     private @Nullable SortedElements ownElements(Key key, Record header) {
         ClientState client = context.client();
         SortedElements own = context.overlay.residents().packed(key, header, context.section.nowMillis());
-        int waits = client.findings().retryCount();
-if (own == null
+        if (own == null
                 && client.suspension() == null
-                && waits < WAITS_FOR_PACKING_MAX
-                && context.overlay.residents().packing(key) instanceof Runnable packing && (waits > 0 || Objects.requireNonNull(context.peers).loop().offload(packing))) {
-            throw Pause.LATER.restart();
+                && context.overlay.residents().packSoon(key, Objects.requireNonNull(context.peers).loop()::offload)
+                && client.findings().waitsForPacking(client.isLed() ? LED_PACKING_WAITS_MAX : PACKING_WAITS_MAX)) {
+            throw Pause.BUSY.restart();
         }
         return own;
     }

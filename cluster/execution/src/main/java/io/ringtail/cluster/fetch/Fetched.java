@@ -84,6 +84,11 @@ public final class Fetched {
         return number;
     }
 
+    /** The job that has asked for it does not run here after all. */
+    public void dropPendingGathering() {
+        gatherings.remove(pendingGathering());
+    }
+
     public boolean awaitsLongGathering() {
         return pendingGathering() instanceof MemberGathering pending && pending.isLong();
     }

@@ -69,6 +69,7 @@ public final class JobFindings {
     private int retries;
     private int memoryRetries;
     private int replays;
+    private int packingWaits;
     /** Until when the job waits for a leader; 0 before it has had to. */
     private long leaderDueNanos;
 
@@ -85,6 +86,7 @@ public final class JobFindings {
         retries = 0;
         memoryRetries = 0;
         replays = 0;
+        packingWaits = 0;
         leaderDueNanos = 0;
         extraMillis = 0;
         scripts = null;
@@ -165,6 +167,11 @@ public final class JobFindings {
     /** Counts a replay of a chain that the job has begun. Returns false when there have been too many. */
     public boolean replaysInSteps() {
         return ++replays <= STEPWISE_REPLAYS_MAX;
+    }
+
+    /** Counts a wait for the packing of a collection. Returns false when there have been too many. */
+    public boolean waitsForPacking(int waitsMax) {
+        return ++packingWaits <= waitsMax;
     }
 
     public long retryMillis() {

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,14 +114,16 @@ final class ElementPacker {
         return null;
     }
 
-    /** Null if the collection is unfit, or if there is no room for it. */
-    @Nullable
-    Runnable packing(Key key) {
-        if (residents.find(key) instanceof KeptElements kept && kept.state != State.UNFIT) {
-            Key own = kept.key(new Key());
-            return () -> pack(own);
+    /** Returns whether a thread is packing the collection. */
+    boolean packSoon(Key key, Predicate<Runnable> offload) {
+        if (!(residents.find(key) instanceof KeptElements kept)) {
+            return false;
         }
-        return null;
+        if (kept.state == State.WANTED) {
+            Key own = kept.key(new Key());
+            kept.state = offload.test(() -> fill(kept, own)) ? State.PACKING : State.WANTED;
+        }
+        return kept.state == State.PACKING;
     }
 
     private void witness(KeptElements kept, Key key) {
@@ -213,14 +216,26 @@ final class ElementPacker {
         } finally {
             residents.unlock();
         }
-        Packing packing = scan(kept, key);
+        fill(kept, key);
+    }
+
+    private void fill(KeptElements kept, Key key) {
+        Packing packing = null;
+        try {
+            packing = scan(kept, key);
+        } finally {
+            endPacking(kept, key, packing);
+        }
+    }
+
+    /** Commands wait for a packing, so it has to end after any failure too. */
+    private void endPacking(KeptElements kept, Key key, @Nullable Packing packing) {
         residents.lock();
         try {
+            kept.state = State.UNFIT;
+            kept.sinceNanos = host.nanos();
             if (residents.find(key) == kept && packing != null) {
                 kept.pack(packing.bytes, packing.count, packing.digest);
-            } else {
-                kept.state = State.UNFIT;
-                kept.sinceNanos = host.nanos();
             }
         } finally {
             residents.unlock();

@@ -8,6 +8,7 @@ import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.tree.ResidentCursor;
 import io.ringtail.engine.tree.ResidentTree;
 import io.ringtail.engine.tree.TreeJournal;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,14 +130,15 @@ public final class ResidentSession implements ResidentCursor.Meter {
     }
 
     /**
-     * After {@link #packed} has found nothing: the work that packs the elements, for any thread that may wait. Null if
-     * they cannot be packed.
+     * Has the elements packed that {@link #packed} has not found. Returns false if they are not to be expected.
+     *
+     * @param offload gives work to another thread that may wait, and tells whether that has taken it
      */
-    public @Nullable Runnable packing(Key of) {
+    public boolean packSoon(Key of, Predicate<Runnable> offload) {
         ResidentStripe residents = all.of(of);
         residents.lock();
         try {
-            return residents.packer.packing(of);
+            return residents.packer.packSoon(of, offload);
         } finally {
             residents.unlock();
         }

@@ -264,6 +264,7 @@ public final class Dispatcher implements JobExecutor {
         boolean sharesRoom =
                 !execution.mayLackRoom() || (kind == client.intent.kind() && !job.hasScripts() && !first.hasScripts());
         if (!sharesRoom || !placement.mayFollow(job, first) || !runner.follow(job, reply, stagedBytesMax)) {
+            client.fetched.dropPendingGathering();
             return false;
         }
         client.intent.kind(client.intent.kind().and(kind));

@@ -80,11 +80,12 @@ final class JobRoutes {
         traits.add(Trait.EXCLUDES_WRITERS);
         note(Trait.NEEDS_LOCKS, needsLocks);
         Route route = Router.route(plan, traits, execution.owners().placesOf(client));
-        boolean mayHoldUpOwner = job.isBriefRead()
+        // Only a leader reads packed elements under a lock.
+        boolean walksBetterHere = job.isBriefRead()
                 && job.command().has(CommandFlag.LISTS)
                 && route instanceof Route.AtOwner owner
-                && !execution.owners().readers.givesUpLongWalks(owner.memberId());
-        return mayHoldUpOwner ? Route.QUORUM_READ : route;
+                && !(owner.isLed() && execution.owners().readers.givesUpLongWalks(owner.memberId()));
+        return walksBetterHere ? Route.QUORUM_READ : route;
     }
 
     private boolean mayTravel(Job job) {

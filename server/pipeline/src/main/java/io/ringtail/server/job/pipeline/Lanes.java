@@ -282,7 +282,7 @@ final class Lanes {
             switch (batch.rest()) {
                 case NONE, FULL -> goOn();
                 case MOVED -> awaitOwner();
-                case TOO_LONG -> runAside(entries.element().job.again());
+                case TOO_LONG -> window.whenOldest(entries.element().number, this::runLongRead);
                 case IN_PARTS -> {
                     Job again = entries.element().job.again();
                     again.findings().note(Finding.NEEDS_PARTS);
@@ -291,6 +291,15 @@ final class Lanes {
             }
             if (batch.answeredCount() > 0 && !entries.isEmpty()) {
                 listener.lanesChanged();
+            }
+        }
+
+        /** Nothing bounds its reply, so a pipeline runs one such read at a time. */
+        private void runLongRead() {
+            if (listener.takesReplies()) {
+                runAside(entries.element().job.again());
+            } else {
+                sendLater();
             }
         }
 

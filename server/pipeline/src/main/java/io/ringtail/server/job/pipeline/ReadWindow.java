@@ -54,6 +54,15 @@ final class ReadWindow {
         wake();
     }
 
+    /** Runs a step at once if the job is the oldest, and else as soon as it is. */
+    void whenOldest(int number, Runnable step) {
+        if (number == oldestNumber) {
+            step.run();
+        } else {
+            await(number, JobBatch.REPLY_BYTES_MAX, step);
+        }
+    }
+
     /** A job that was {@linkplain #add added} has ended. */
     void answered(Job job) {
         lastReplyBytes = job.isRead() ? job.replySize() : lastReplyBytes;

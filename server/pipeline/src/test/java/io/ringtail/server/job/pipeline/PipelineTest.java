@@ -406,6 +406,22 @@ class PipelineTest {
     }
 
     @Test
+    void readsThatAreTooLongForTheirGroupsRunOneAtATime() {
+        send("incr 1;get 1;incr 2;get 2");
+        for (int slot : List.of(2, 1)) {
+            answerNext(slot, "written");
+            batchOf(slot).handBack(Rest.TOO_LONG);
+        }
+        for (int read = 0; read < 2; read++) {
+            settle();
+            assertThat(asides).hasSize(1);
+            asides.removeFirst().run();
+        }
+        settle();
+        assertThat(replies).containsExactly("written", "aside get 1", "written", "aside get 2");
+    }
+
+    @Test
     void anOwnerThatTakesNoBatchesGetsOneJobAtATime() {
         owners.jobsMax = 1;
         send("incr 1;set 1");
