@@ -27,10 +27,10 @@ class LeaderRulesTest {
         "BLIND_WRITE_UNLED, 9003",
         "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
-        "LEADER_READS_ALONE, 15",
-        "OLD_TERM_ACCEPTED, 19",
-        "STORED_BEFORE_COMMITTED, 10",
-        "UNKNOWN_WRITE_REPEATED, 56"
+        "LEADER_READS_ALONE, 11",
+        "OLD_TERM_ACCEPTED, 62",
+        "STORED_BEFORE_COMMITTED, 18",
+        "UNKNOWN_WRITE_REPEATED, 59"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))

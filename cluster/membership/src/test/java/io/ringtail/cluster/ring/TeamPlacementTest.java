@@ -172,6 +172,22 @@ final class TeamPlacementTest {
         }
     }
 
+    /** Each rack has one or two replicas of a partition, so all members can have the same load. */
+    @Test
+    void twoRacksAreEvenAndEachHoldsAllData() {
+        TeamedCluster cluster = TeamedCluster.of(member(1, "r1", ""), PARTITIONS, List.of(Keyspace.DEFAULT));
+        cluster.join(member(1, "r0", ""));
+        for (int size = REPLICAS; size <= 20; size++) {
+            cluster.join(member(1, "r" + size % 2, ""));
+            assertEven(cluster, Keyspace.DEFAULT, size);
+            assertThat((double) cluster.copies)
+                    .as("seed %d", seed)
+                    .isLessThanOrEqualTo(1.7 * REPLICAS * PARTITIONS / size);
+            assertThat(cluster.replicas())
+                    .allMatch(team -> team.stream().map(Member::rack).distinct().count() == 2);
+        }
+    }
+
     /** Among six members in four racks, two racks need a seat in every team. */
     @Test
     void fourRacksStayEvenWhileMembersComeAndGo() {
