@@ -48,7 +48,7 @@ public final class Campaign {
     static final long TICK_MILLIS = 50;
 
     private static final long DRAIN_LOOK_MILLIS = 2;
-    /** In a planned change an election is lost only because a voter is a moment behind, so the first waits are short. */
+    /** In a planned change a voter refuses only while it is a moment behind, so the first waits are short. */
     private static final long RETRY_MILLIS = 5;
 
     private static final int RETRY_DOUBLINGS_MAX = 6;

@@ -149,7 +149,7 @@ final class ProposalRound implements Calls.Callback {
         return memberId != 0 && at.speaksWith(memberId) ? memberId : 0;
     }
 
-    /** In commands. A cluster of three has other messages for both followers in most turns, and gains less by a wait. */
+    /** In commands. Three nodes write to both followers in most turns anyway, and gain less by a wait. */
     private int load() {
         if (shards.ring.topology().members().size() <= votes.members.size()) {
             return batch.commandCount();

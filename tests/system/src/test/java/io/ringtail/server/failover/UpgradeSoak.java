@@ -123,7 +123,8 @@ final class UpgradeSoak {
             finish(load, "node " + node + " is upgraded");
         }
 
-        await("the offer").atMost(Patience.LIMIT).until(() -> ask("RT.STATUS").contains("RT.REGROUP"));
+        String offer = "RT.REGROUP moves the data";
+        await("the offer").atMost(Patience.LIMIT).until(() -> ask("RT.STATUS").contains(offer));
         List<Ledger> load = startLoad(IntStream.range(0, REGROUPED_NODES), Ledger.Program.WITH_LEADERS);
         assertThat(ask("RT.REGROUP")).isEqualTo("OK");
         await("the moves")
@@ -131,7 +132,8 @@ final class UpgradeSoak {
                 .until(() -> ask("RT.TRANSFERS").contains("settled"));
         finish(load, "the cluster is regrouped");
 
-        assertThat(ask("RT.STATUS")).doesNotContain("RT.REGROUP");
+        // The command itself may be among the slow ones that the status lists.
+        assertThat(ask("RT.STATUS")).doesNotContain(offer);
         try (Jedis client = connect(0)) {
             ledgers.forEach(ledger -> ledger.check(client));
             assertThat(IntStream.range(0, SPREAD_KEYS))
