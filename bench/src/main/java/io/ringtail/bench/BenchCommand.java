@@ -19,6 +19,7 @@ import io.ringtail.bench.mixes.MixesCommand;
 import io.ringtail.bench.mixes.PresetMixes;
 import io.ringtail.bench.mixes.RowsCommand;
 import io.ringtail.bench.mixes.ScaleCommand;
+import io.ringtail.bench.mixes.SweepCommand;
 import io.ringtail.bench.mixes.TrainCommand;
 import io.ringtail.bench.scripts.ScriptsCommand;
 import io.ringtail.bench.search.SearchBenchCommand;
@@ -62,6 +63,7 @@ import picocli.CommandLine.Option;
             SearchBenchCommand.class,
             VectorBenchCommand.class,
             LoadingCommand.class,
+            SweepCommand.class,
             GrowthCommand.class,
             TrainCommand.class,
             PresetMixes.HashSizes.class,

@@ -25,6 +25,7 @@ final class Draws {
     private final LongSupplier clockMillis;
     private long index;
     private long key;
+    private long number;
 
     Draws(long seed, LongSupplier clockMillis) {
         this.random = new SplittableRandom(seed);
@@ -55,6 +56,15 @@ final class Draws {
 
     long below(long bound) {
         return random.nextLong(bound);
+    }
+
+    long number(int bound) {
+        number = below(bound);
+        return number;
+    }
+
+    long lastNumber() {
+        return number;
     }
 
     long uniformKey(int bound) {

@@ -99,7 +99,7 @@ record Mix(
         return parse(text);
     }
 
-    private static String text(String resource) throws IOException {
+    static String text(String resource) throws IOException {
         try (InputStream in = Objects.requireNonNull(Mix.class.getResourceAsStream(resource))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -108,11 +108,7 @@ record Mix(
     /** @throws IllegalArgumentException with the line that is wrong */
     static List<Mix> parse(String text) {
         List<List<String>> sections = new ArrayList<>();
-        for (String line :
-                text.replaceAll("\\\\\\R", " ").lines().map(String::strip).toList()) {
-            if (line.isEmpty() || line.startsWith("#")) {
-                continue;
-            }
+        for (String line : linesOf(text)) {
             if (line.matches("mix\\s+[\\w-]+")) {
                 sections.add(new ArrayList<>());
             } else if (sections.isEmpty()) {
@@ -125,6 +121,15 @@ record Mix(
             throw new IllegalArgumentException("two mixes have the same name");
         }
         return mixes;
+    }
+
+    /** Joins continued lines, and leaves out comments. */
+    static List<String> linesOf(String text) {
+        return text.replaceAll("\\\\\\R", " ")
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
     }
 
     private static Mix parseOne(List<String> lines) {
@@ -184,6 +189,18 @@ record Mix(
             }
         }
         return all.stream().filter(mix -> wanted.contains(mix.name())).toList();
+    }
+
+    /** Its fills and operations as a file of mixes has them. */
+    String toText() {
+        StringBuilder text = new StringBuilder("mix " + name + "\n");
+        if (pipelineMax != Integer.MAX_VALUE) {
+            text.append("    pipeline-max " + pipelineMax + "\n");
+        }
+        fills.forEach(fill -> text.append("    fill " + fill.count + " " + fill.template + "\n"));
+        operations.forEach(each ->
+                text.append((each.writes ? "    write " : "    read ") + each.count + " " + each.template + "\n"));
+        return text.toString();
     }
 
     /** This mix at one depth of pipeline, which its name tells unless it is 1. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,6 +43,12 @@ public final class MixesCommand extends Subcommand {
     @Option(names = "--kill", description = "in the end kill the busiest node of Ringtail, and measure again")
     private boolean kills;
 
+    @Option(names = "--random", paramLabel = "SEED", description = "draw mixes from the operations of 'bench sweep'")
+    private @Nullable Long seed;
+
+    @Option(names = "--count", paramLabel = "COUNT", description = "of random mixes, which take the seeds from SEED on")
+    private int randomCount = 20;
+
     /** In place of the built-in mixes; null for those. */
     private final @Nullable List<Mix> preset;
 
@@ -64,7 +71,7 @@ public final class MixesCommand extends Subcommand {
         long operationsMax = requests == null ? Long.MAX_VALUE : requests;
         requireWithin("--requests", operationsMax, 1, Long.MAX_VALUE);
         Trial.Plan plan = options.plan(pipelines, seconds, operationsMax);
-        List<Mix> mixes = preset == null ? options.mixes(Mix.builtIn(), Mix.known(), plan.pipelines()) : preset;
+        List<Mix> mixes = preset == null ? chosenMixes(plan) : preset;
         for (Mix mix : plan.foreignDriver() == null ? List.<Mix>of() : mixes) {
             if (mix.conditions().redisBenchmark().isEmpty()) {
                 throw new IllegalArgumentException("only the driver 'own' sends the commands of " + mix.name());
@@ -92,5 +99,20 @@ public final class MixesCommand extends Subcommand {
                         ? "No reply was an error."
                         : "Failures:\n\n* " + String.join("\n* ", report.failures));
         return report.failures.isEmpty() ? 0 : 1;
+    }
+
+    private List<Mix> chosenMixes(Trial.Plan plan) throws IOException {
+        if (seed == null) {
+            return options.mixes(Mix.builtIn(), Mix.known(), plan.pipelines());
+        }
+        requireWithin("--count", randomCount, 1, 1000);
+        List<Family> families = Family.all();
+        List<Mix> drawn = LongStream.iterate(seed, each -> each + 1)
+                .limit(randomCount)
+                .mapToObj(each -> RandomMix.of(each, families, Dataset.KEYS_MAX))
+                .toList();
+        List<Mix> chosen = options.mixes(drawn, drawn, plan.pipelines());
+        chosen.forEach(mix -> progress(mix.toText()));
+        return chosen;
     }
 }

@@ -123,7 +123,7 @@ final class Report {
         return summary("geometric mean", pipeline, rows, columns, Report::geometricMean);
     }
 
-    private static double geometricMean(DoubleStream ratios) {
+    static double geometricMean(DoubleStream ratios) {
         return Math.exp(ratios.map(Math::log).average().orElse(Double.NaN));
     }
 

@@ -3,7 +3,9 @@ package io.ringtail.bench.mixes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
@@ -92,7 +94,7 @@ final class Template {
     private static Piece parseWord(String word) {
         Matcher parts = PLACEHOLDER.matcher(word);
         if (!parts.matches()) {
-            return new Constant(bytes("$" + bytes(word).length + "\r\n" + word + "\r\n"));
+            return bulk(bytes(word));
         }
         String prefix = parts.group(1);
         String name = parts.group(2);
@@ -101,6 +103,9 @@ final class Template {
         String suffix = parts.group(5);
         if (PLACEHOLDER.matcher(prefix).matches()) {
             throw new IllegalArgumentException(word + " has more than one placeholder");
+        }
+        if (name.equals("hex") && argument != null && (prefix + suffix).isEmpty()) {
+            return bulk(HexFormat.of().parseHex(argument));
         }
         if (name.equals("text") && argument != null) {
             if (!(prefix + suffix).isEmpty() || positive(argument) > Draws.TEXT_BYTES_MAX) {
@@ -116,9 +121,17 @@ final class Template {
                 bytes(suffix));
     }
 
+    private static Constant bulk(byte[] word) {
+        ByteBuffer out = ByteBuffer.allocate(FRAME_BYTES_MAX + word.length);
+        putLength(out, word.length);
+        putLineEnd(out.put(word));
+        return new Constant(Arrays.copyOf(out.array(), out.position()));
+    }
+
     private static ToLongFunction<Draws> number(String name) {
         return switch (name) {
             case "same" -> Draws::lastKey;
+            case "again" -> Draws::lastNumber;
             case "index" -> Draws::index;
             case "now" -> Draws::nowMillis;
             default -> throw new IllegalArgumentException("there is no placeholder {" + name + "}");
@@ -129,7 +142,7 @@ final class Template {
         return switch (name) {
             case "uniform" -> draws -> draws.uniformKey(argument);
             case "zipf" -> draws -> draws.zipfKey(argument);
-            case "random" -> draws -> draws.below(argument);
+            case "random" -> draws -> draws.number(argument);
             case "plus" -> draws -> draws.lastKey() + argument;
             case "mod" -> draws -> draws.index() % argument;
             case "div" -> draws -> draws.index() / argument;

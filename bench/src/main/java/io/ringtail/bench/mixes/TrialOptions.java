@@ -65,6 +65,16 @@ final class TrialOptions {
         return lineup.nodes();
     }
 
+    /** The names behind {@code --only}; empty for all. */
+    List<String> only() {
+        return only == null ? List.of() : only;
+    }
+
+    /** Whether other data than the built-in ones are asked for. */
+    boolean changesData() {
+        return file != null || fillShare < 1;
+    }
+
     /** Whether several processes of each system take turns at one core. After {@link #takePlaces}. */
     boolean sharesCore() {
         return lineup.nodes() > 1 && serverCore >= 0;
