@@ -43,12 +43,29 @@ final class ChangeCursor {
         return this;
     }
 
+    /** The record is decoded, and its values are slices of the body. */
     boolean next() {
-        return next(false);
+        boolean hasNext = nextUpToRecord();
+        if (hasNext && kind == RECORD) {
+            in.readRecord(record);
+        }
+        return hasNext;
     }
 
-    /** @param isOwn whether this node has made the entry, so that its records need no check */
-    boolean next(boolean isOwn) {
+    /**
+     * The record is valid only until the next change.
+     *
+     * @param isOwn whether this node has made the entry, so that its records need no check
+     */
+    boolean nextToStore(boolean isOwn) {
+        boolean hasNext = nextUpToRecord();
+        if (hasNext && kind == RECORD) {
+            in.readRecordToStore(record, isOwn);
+        }
+        return hasNext;
+    }
+
+    private boolean nextUpToRecord() {
         if (in.remaining() == 0) {
             return false;
         }
@@ -60,11 +77,7 @@ final class ChangeCursor {
         }
         keyOffset = in.skip(0);
         token = in.readKey(key).token();
-        if (kind == RECORD && isOwn) {
-            in.readOwnRecord(record);
-        } else if (kind == RECORD) {
-            in.readRecord(record);
-        } else {
+        if (kind == PATCH) {
             in.readPatch(patch);
         }
         return true;

@@ -48,7 +48,7 @@ final class EntryApplier {
             for (int next = 0; next < entries.size(); ) {
                 int count = 0;
                 while (count < ahead.length && next < entries.size()) {
-                    count += ahead[count].of(entries.get(next++)).next(isOwn) ? 1 : 0;
+                    count += ahead[count].of(entries.get(next++)).nextToStore(isOwn) ? 1 : 0;
                 }
                 prefetchLocks(isOwn ? count : 0);
                 data.prefetch(keysAhead, count, true);
@@ -104,7 +104,7 @@ final class EntryApplier {
                 data.apply(each.key, each.record);
             }
             stamps.stored(each.key, each.record);
-        } while (each.next(isOwn));
+        } while (each.nextToStore(isOwn));
         each.release();
         return fit;
     }

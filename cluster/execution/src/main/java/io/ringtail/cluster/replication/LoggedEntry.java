@@ -71,7 +71,7 @@ public final class LoggedEntry {
             return hlcOfChunk(chunks.key(0));
         }
         long hlc = 0;
-        for (ChangeCursor change = new ChangeCursor().of(entry); change.next(true); ) {
+        for (ChangeCursor change = new ChangeCursor().of(entry); change.nextToStore(true); ) {
             hlc = Math.max(
                     hlc,
                     switch (change.kind) {

@@ -169,20 +169,15 @@ public final class MessageReader {
         }
     }
 
-    /** {@link #readRecord} of bytes that this process has written. The elements of a header are not decoded. */
-    public Record readOwnRecord(Record into) {
+    /** See {@link Record#wrapToStore}. */
+    public Record readRecordToStore(Record into, boolean isOwn) {
         int count = readVarint(Integer.MAX_VALUE);
         int from = take(count);
-        if (count == 0) {
-            return into.clear();
+        try {
+            return count == 0 ? into.clear() : into.wrapToStore(bytes, from, count, isOwn);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException(String.valueOf(e.getMessage()));
         }
-        if (bytes[from] != Record.KIND_ELEMENTS) {
-            return into.wrapOwn(bytes, from, count).keepEncoded(bytes, from, count);
-        }
-        // Elements stay packed only at the start of an array.
-        byte[] own = into.ownArray(count);
-        System.arraycopy(bytes, from, own, 0, count);
-        return into.wrapOwn(own, 0, count).keepEncoded(own, 0, count);
     }
 
     /** A register of whose value there is no more than the beginning, as {@link #readRecord}. */

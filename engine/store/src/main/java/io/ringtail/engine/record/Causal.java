@@ -48,7 +48,7 @@ public final class Causal {
     final VersionVector cleared = new VersionVector();
     /** What this holds of a collection's elements itself, and notes of the others; empty while packed. */
     private final Elements elements = new Elements();
-    /** The elements while they are not decoded. None of them is a note, ends or is void. */
+    /** The elements while they are not decoded. None of them is a note or void. */
     final PackedHeader packed = new PackedHeader();
 
     /** The first {@link #count} are in use, the rest are spare. */
@@ -162,12 +162,17 @@ public final class Causal {
 
     /** Whether an element that the header holds has an end of its own. It unpacks nothing. */
     public boolean hasElementEnds() {
-        return elements.haveEnds();
+        return isPacked() ? packed.hasEnds : elements.haveEnds();
+    }
+
+    /** See {@link Elements#lastEndMillis}. */
+    private long elementsEndMillis() {
+        return isPacked() ? packed.lastEndMillis : elements.lastEndMillis();
     }
 
     /** Whether anything in it ends, or was said not to. */
     boolean hasEnds() {
-        boolean ends = hasExpiry || elements.haveEnds();
+        boolean ends = hasExpiry || hasElementEnds();
         for (int i = 0; i < count && !ends; i++) {
             ends = siblings[i].expiries.size() > 0;
         }
@@ -301,7 +306,7 @@ public final class Causal {
         return packed.count > 0;
     }
 
-    /** Whether the elements are packed, and a reader sees all of them. */
+    /** Whether the elements are packed, and a reader sees those that have not expired. */
     boolean showsPacked(long nowMillis) {
         return isPacked() && !isEnded(collectionEndMillis(), nowMillis);
     }
@@ -393,7 +398,7 @@ public final class Causal {
      * be looked for, -1 when it has none.
      */
     int filled(int latestChange, long nowMillis) {
-        if (showsPacked(nowMillis) || hasPointer()) {
+        if ((showsPacked(nowMillis) && !isEnded(packed.lastEndMillis, nowMillis)) || hasPointer()) {
             return 1;
         }
         if (elements().areImplied(this)) {
@@ -413,7 +418,7 @@ public final class Causal {
     long lastEndMillis() {
         long last = 0;
         // A collection is over when all of its elements are.
-        long elementsEnd = elements.lastEndMillis();
+        long elementsEnd = elementsEndMillis();
         for (int i = 0; i < count; i++) {
             if (siblings[i].tombstone && !context.counts.differsFrom(siblings[i].superseded)) {
                 continue;
@@ -437,7 +442,7 @@ public final class Causal {
         for (int i = 0; i < count; i++) {
             if (!siblings[i].tombstone || context.counts.differsFrom(siblings[i].superseded)) {
                 long end = endMillis(i);
-                first = Math.min(first, end == 0 ? elements.lastEndMillis() : end);
+                first = Math.min(first, end == 0 ? elementsEndMillis() : end);
             }
         }
         return first;
@@ -844,7 +849,7 @@ public final class Causal {
         long end = collectionEndMillis();
         if (end != 0) {
             voidThrough(lastHlcThrough(end));
-        } else if (elements.lastEndMillis() != 0) {
+        } else if (elementsEndMillis() != 0) {
             voidThrough(-1);
         }
     }

@@ -188,12 +188,11 @@ final class CausalFormat {
     /**
      * @param in behind the kind; read to its end
      * @param kind what the kind said
-     * @param isChecked whether this program has read or made the bytes before. Then plain elements stay packed, if the
-     *     record is at the start of its array
+     * @param isChecked whether this program has read or made the bytes before
+     * @param mayPack whether the record is at the start of its array, and its elements may be decoded later
      * @throws IllegalArgumentException when it is no causal record
      */
-    static void decode(Causal into, ByteSource in, int kind, boolean isChecked) {
-        boolean mayPack = isChecked && in.offset() == 1;
+    static void decode(Causal into, ByteSource in, int kind, boolean isChecked, boolean mayPack) {
         into.clear();
         Context context = into.context;
         int flags = in.u8();
@@ -225,7 +224,7 @@ final class CausalFormat {
             }
         }
         if (kind == KIND_ELEMENTS) {
-            if (mayPack && ElementsFormat.maybePack(into.packed, in, typeOffset)) {
+            if (mayPack && ElementsFormat.maybePack(into, in, typeOffset, isChecked)) {
                 return;
             }
             ElementsFormat.decode(into, in, isChecked);

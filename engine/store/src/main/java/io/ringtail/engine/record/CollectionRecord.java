@@ -61,13 +61,14 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
         boolean isSpliced = causal
                 && !begins
                 && state().isPacked()
+                && !state().packed.hasEnded(nowMillis)
                 && state().goesOnAsItIs(hlc, actor, changes.type().id(), seen, nowMillis)
                 && splice(hlc, actor, changes, seen, nowMillis);
         if (!isSpliced) {
             causalState()
                     .changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
             state().elements().apply(hlc, actor, changes, seen, nowMillis, true);
-        } else if (shown == SHOWN_FOR_GOOD && showsCollection) {
+        } else if (shown == SHOWN_FOR_GOOD && showsCollection && !state().hasElementEnds()) {
             // A reader sees the same collection as before, in a later version.
             this.hlc = hlc;
             this.actor = actor;

@@ -1,10 +1,16 @@
 package io.ringtail.engine.record;
 
+import static io.ringtail.engine.record.ElementsFormat.ADDEND;
 import static io.ringtail.engine.record.ElementsFormat.EMPTY;
+import static io.ringtail.engine.record.ElementsFormat.ENDS;
 import static io.ringtail.engine.record.ElementsFormat.NEXT;
 import static io.ringtail.engine.record.ElementsFormat.SAME_EVENT;
+import static io.ringtail.engine.record.ElementsFormat.SAME_PLACE;
+import static io.ringtail.engine.record.Numbers.putLong;
 import static io.ringtail.engine.record.Numbers.putVarint;
+import static io.ringtail.engine.record.PackedCursor.behindVersion;
 
+import io.ringtail.engine.record.ElementChanges.Kind;
 import java.util.Arrays;
 
 /**
@@ -21,8 +27,8 @@ final class ElementSplicer {
     /** Bounds the arrays that are kept. */
     private static final int HEADER_BYTES_MAX = 1 << 14;
 
-    /** What a header grows by beside a name and a value: flags, two versions, two sizes or a gap, and a count. */
-    private static final int GROWTH_BYTES_MAX = 1 + 2 * ElementsFormat.VERSION_MAX + 2 * 5 + 1;
+    /** What a header grows by beside a name and a value: the new element, two new beginnings of others, and a count. */
+    private static final int GROWTH_BYTES_MAX = 3 * ElementsFormat.ELEMENT_MAX + 1;
 
     private final PackedCursor cursor = new PackedCursor();
     /** The header with the changes so far. */
@@ -35,12 +41,13 @@ final class ElementSplicer {
     /** The version of the new elements, encoded. */
     private final byte[] version = new byte[ElementsFormat.VERSION_MAX];
 
-    private int versionSize;
-    /** Whether an element has that version already. */
-    private boolean isVersionUsed;
+    // Where the version of the element is that was written last; NONE before the first.
+    private byte[] lastVersionArray = version;
+    private int lastVersionOffset;
 
     /**
-     * Makes the changes in a packed header that {@linkplain Causal#goesOnAsItIs goes on as it is}.
+     * Makes the changes in a packed header that {@linkplain Causal#goesOnAsItIs goes on as it is}, and in
+     * which nothing has expired.
      *
      * @return false, and nothing done, when the elements have to be decoded for these changes
      */
@@ -49,31 +56,13 @@ final class ElementSplicer {
             return false;
         }
         VersionVector members = header.context.members;
-        versionSize = ElementsFormat.putVersion(header, hlc, actor, version, 0);
+        int ignoredSize = ElementsFormat.putVersion(header, hlc, actor, version, 0);
         made.copy(header.packed);
         for (int i = 0; i < changes.count(); i++) {
-            ElementChanges.Change change = changes.get(i);
-            made.begin(cursor);
-            isVersionUsed = i > 0;
-            if (change.kind == ElementChanges.Kind.ADD
-                    || change.endMillis != 0
-                    || members.size() > 1 && cursor.isRepeated(change.nameArray, change.nameOffset, change.nameSize)) {
+            if (changes.elementType() != header.type()
+                    || !splice(changes.get(i), members.indexOf(actor), members.size() > 1)) {
                 return false;
             }
-            beginTarget(made.bytes, made.size + change.nameSize + change.valueSize + GROWTH_BYTES_MAX);
-            boolean isFound = made.findAgain(cursor, change.nameArray, change.nameOffset, change.nameSize);
-            if (change.kind == ElementChanges.Kind.REMOVE) {
-                // A header without elements is not packed.
-                if (!isFound || made.count == 1) {
-                    return false;
-                }
-                remove();
-            } else if (isFound) {
-                replace(change);
-            } else {
-                append(change);
-            }
-            made.set(target, targetSize, made.typeOffset, made.countOffset, made.count);
         }
         header.context.type = header.type() | (changes.leavesAny() ? Context.ADDS : 0);
         members.raise(actor, hlc);
@@ -96,7 +85,7 @@ final class ElementSplicer {
         int countOffset = CausalFormat.encodeHead(header, CausalFormat.KIND_ELEMENTS, target, 0, true);
         targetSize = countOffset;
         copy(packed.bytes, packed.countOffset, packed.size);
-        packed.set(target, targetSize, CausalFormat.typeOffset(header), countOffset, packed.count);
+        packed.move(target, targetSize, CausalFormat.typeOffset(header), countOffset);
     }
 
     static boolean takes(PackedHeader packed) {
@@ -112,80 +101,111 @@ final class ElementSplicer {
         targetSize = 0;
     }
 
-    /** The cursor is at the element, which keeps its place. */
-    private void replace(ElementChanges.Change change) {
-        byte[] source = made.bytes;
-        copy(source, 0, cursor.offset);
-        putHead(source[cursor.offset] & NEXT, change, cursor.previousVersionOffset);
-        copy(source, cursor.bodyOffset, cursor.nameOffset + cursor.nameSize);
-        putValue(change);
-        int rest = cursor.endOffset;
-        boolean staysAsItIs = rest == made.size || !isVersionUsed && (source[rest] & SAME_EVENT) == 0;
-        if (staysAsItIs || !cursor.next()) {
-            copy(source, rest, made.size);
-            return;
+    /** Writes anew the elements at the place of a name, and the beginning of the element behind them. */
+    private boolean splice(ElementChanges.Change change, int actorIndex, boolean hasSeveralActors) {
+        made.begin(cursor);
+        boolean isFound = made.findAgain(cursor, change.nameArray, change.nameOffset, change.nameSize);
+        int dropped = isFound ? countDropped(change, actorIndex) : 0;
+        boolean removes = change.kind == Kind.REMOVE;
+        int count = made.count - dropped + (removes ? 0 : 1);
+        if (count == 0 || (isFound && (hasSeveralActors || !made.isPlain) && cursor.isRepeated())) {
+            return false;
         }
-        // The next element may have shared the old version, or may share the new one.
-        moveBehind(isNewVersion(cursor.versionOffset), source[cursor.offset]);
-        copy(source, cursor.bodyOffset, made.size);
-    }
-
-    /** The cursor is at the element. The next one takes over its gap, and perhaps its version. */
-    private void remove() {
         byte[] source = made.bytes;
+        beginTarget(source, made.size + change.nameSize + change.valueSize + GROWTH_BYTES_MAX);
         copy(source, 0, made.countOffset);
-        targetSize = ElementsFormat.putCount(target, targetSize, made.count - 1, true);
-        copy(source, made.firstOffset(), cursor.offset);
-        made.count--;
-        long gap = cursor.gap();
-        int previousVersionOffset = cursor.previousVersionOffset;
+        boolean staysPlain = made.isPlain && change.kind != Kind.ADD && change.endMillis == 0;
+        targetSize = ElementsFormat.putCount(target, targetSize, count, staysPlain);
+        copy(source, made.firstOffset(), isFound ? cursor.offset : made.size);
+        lastVersionArray = source;
+        lastVersionOffset = isFound ? cursor.previousVersionOffset : cursor.versionOffset;
+        long freedPlaces = isFound && removes ? cursor.gap() + 1 : 0;
+        putPlace(change, actorIndex, isFound);
         if (cursor.next()) {
-            moveBehind(cursor.hasVersionAt(previousVersionOffset), source[cursor.offset] & ~NEXT);
-            targetSize = putVarint(target, targetSize, gap + 1 + cursor.gap());
-            copy(source, cursor.nameSizeOffset(), made.size);
+            putCurrent(cursor.gap() + freedPlaces);
+            copy(source, cursor.endOffset, made.size);
+        }
+        boolean ignored = made.read(target, targetSize, made.typeOffset, made.countOffset);
+        int ignoredEnd = ElementsFormat.putCount(target, made.countOffset, count, made.isPlain);
+        return true;
+    }
+
+    /** An increment leaves the value, and what other actors have added. */
+    private static boolean increments(ElementChanges.Change change) {
+        return change.kind == Kind.ADD && change.isThere;
+    }
+
+    /** How many elements go at the cursor's place. */
+    private int countDropped(ElementChanges.Change change, int actorIndex) {
+        int start = cursor.offset;
+        int versionBefore = cursor.previousVersionOffset;
+        int dropped = 0;
+        do {
+            dropped += !increments(change) || cursor.isAddendOf(actorIndex) ? 1 : 0;
+        } while (cursor.nextNamesake());
+
+        cursor.moveTo(start, versionBefore);
+        return dropped;
+    }
+
+    /** The new element has the latest version, so it comes last. The cursor passes the old ones. */
+    private void putPlace(ElementChanges.Change change, int actorIndex, boolean isFound) {
+        long gap = isFound ? cursor.gap() : 0;
+        long sum = change.delta;
+        long endMillis = change.endMillis;
+        for (boolean hasMore = isFound; hasMore; hasMore = cursor.nextNamesake()) {
+            if (!increments(change)) {
+                continue;
+            }
+            endMillis = Math.max(endMillis, cursor.endMillis());
+            if (cursor.isAddendOf(actorIndex)) {
+                sum += cursor.sum();
+            } else {
+                putCurrent(gap);
+                gap = SAME_PLACE;
+            }
+        }
+        if (change.kind != Kind.REMOVE) {
+            putNew(change, gap, endMillis, sum);
         }
     }
 
-    /** Writes the flags and the version of the cursor's element, which now follows another element. */
-    private void moveBehind(boolean isSameEvent, int flags) {
-        target[targetSize++] = (byte) (flags & ~SAME_EVENT | (isSameEvent ? SAME_EVENT : 0));
-        if (!isSameEvent) {
-            copy(made.bytes, cursor.versionOffset, PackedCursor.behindVersion(made.bytes, cursor.versionOffset));
-        }
-    }
-
-    /** The cursor has passed all elements. */
-    private void append(ElementChanges.Change change) {
-        copy(made.bytes, 0, made.countOffset);
-        targetSize = ElementsFormat.putCount(target, targetSize, made.count + 1, true);
-        copy(made.bytes, made.firstOffset(), made.size);
-        made.count++;
-        putHead(NEXT, change, cursor.versionOffset);
+    private void putNew(ElementChanges.Change change, long gap, long endMillis, long sum) {
+        int content = change.kind == Kind.ADD ? ADDEND : change.valueSize == 0 ? EMPTY : 0;
+        putHead(content | (endMillis == 0 ? 0 : ENDS), version, 0, gap);
+        targetSize = endMillis == 0 ? targetSize : putLong(target, targetSize, endMillis);
         putBytes(change.nameArray, change.nameOffset, change.nameSize);
-        putValue(change);
-    }
-
-    /** Writes the flags of a new element, and its version unless the element before has the same. */
-    private void putHead(int placeFlag, ElementChanges.Change change, int previousVersionOffset) {
-        boolean isSameEvent = previousVersionOffset != PackedCursor.NONE && isNewVersion(previousVersionOffset);
-        int flags = placeFlag | (isSameEvent ? SAME_EVENT : 0) | (change.valueSize == 0 ? EMPTY : 0);
-        target[targetSize++] = (byte) flags;
-        if (!isSameEvent) {
-            copy(version, 0, versionSize);
-        }
-    }
-
-    /** No encoded version is the beginning of another one. */
-    private boolean isNewVersion(int offset) {
-        return isVersionUsed
-                && offset + versionSize <= made.size
-                && Arrays.equals(made.bytes, offset, offset + versionSize, version, 0, versionSize);
-    }
-
-    private void putValue(ElementChanges.Change change) {
-        if (change.valueSize > 0) {
+        if (content == ADDEND) {
+            targetSize = putLong(target, targetSize, sum);
+        } else if (content != EMPTY) {
             putBytes(change.valueArray, change.valueOffset, change.valueSize);
         }
+    }
+
+    /** Writes the cursor's element, which may follow another element now. */
+    private void putCurrent(long gap) {
+        putHead(cursor.flags & ~(SAME_EVENT | NEXT), cursor.bytes, cursor.versionOffset, gap);
+        copy(cursor.bytes, cursor.contentOffset, cursor.endOffset);
+    }
+
+    /** Writes flags, version and gap, each as far as the element before does not tell it. */
+    private void putHead(int flags, byte[] versionArray, int versionOffset, long gap) {
+        int versionEnd = behindVersion(versionArray, versionOffset);
+        boolean isSameEvent = lastVersionOffset != PackedCursor.NONE
+                && Arrays.equals(
+                        versionArray,
+                        versionOffset,
+                        versionEnd,
+                        lastVersionArray,
+                        lastVersionOffset,
+                        behindVersion(lastVersionArray, lastVersionOffset));
+        target[targetSize++] = (byte) (flags | (isSameEvent ? SAME_EVENT : 0) | (gap == 0 ? NEXT : 0));
+        if (!isSameEvent) {
+            copy(versionArray, versionOffset, versionEnd);
+        }
+        targetSize = gap == 0 ? targetSize : putVarint(target, targetSize, gap);
+        lastVersionArray = versionArray;
+        lastVersionOffset = versionOffset;
     }
 
     private void putBytes(byte[] source, int offset, int size) {

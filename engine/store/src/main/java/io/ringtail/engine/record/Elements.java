@@ -109,16 +109,20 @@ final class Elements {
         if (count + other.count == 0) {
             return;
         }
+        int likely = 0;
         int before = count;
         int kept = 0;
         for (int i = 0; i < before; i++) {
             Element mine = all[i];
-            int theirs = other.indexOf(mine, i);
+            // A header has no element of an event that it does not know.
+            boolean isKnown = knows(otherKnown, mine);
+            int theirs = isKnown ? other.indexOf(mine, likely) : -1;
             if (theirs >= 0) {
+                likely = theirs + 1;
                 if (mine.compareContent(other.all[theirs]) < 0) {
                     mine.copy(other.all[theirs]);
                 }
-            } else if (knows(otherKnown, mine)) {
+            } else if (isKnown) {
                 continue;
             }
             keep(kept++, i);

@@ -26,22 +26,28 @@ import static io.ringtail.engine.record.Numbers.varintSize;
  * HLC stays the same while the actor writes, so a change of one element leaves the bytes of the others alone.
  *
  * <p>The elements are <i>plain</i> if there are any, each is a value of the collection's type that does not end, and no
- * two have one place. Plain elements can stay {@linkplain PackedHeader packed}.
+ * two have one place. The mark spares a {@link PackedHeader} its look at each of them.
  *
  * <p>Each state has one form, and others are refused. Pure.
  */
 final class ElementsFormat {
     static final int SAME_EVENT = 1;
     static final int NEXT = 2;
-    private static final int ENDS = 4;
+    static final int ENDS = 4;
     private static final int OTHER_TYPE = 8;
     static final int EMPTY = 16;
-    private static final int ADDEND = 32;
+    static final int ADDEND = 32;
     private static final int OUTSIDE = 64;
     private static final int KNOWN = SAME_EVENT | NEXT | ENDS | OTHER_TYPE | EMPTY | ADDEND | OUTSIDE;
 
+    /** The flags that a packed element may have. */
+    static final int PACKABLE = SAME_EVENT | NEXT | ENDS | EMPTY | ADDEND;
+
+    /** The gap of an element that has the place of the one before. */
+    static final long SAME_PLACE = -1;
+
     /** Of an element without its name and value: flags, version, type, gap, end, two sizes and a sum. */
-    private static final int ELEMENT_MAX = 1 + 5 + 10 + 1 + 10 + 8 + 5 + 5 + 8;
+    static final int ELEMENT_MAX = 1 + 5 + 10 + 1 + 10 + 8 + 5 + 5 + 8;
 
     /** Bytes of a version. */
     static final int VERSION_MAX = 5 + 10;
@@ -59,7 +65,7 @@ final class ElementsFormat {
         return putVarint(target, offset, count << 1 | (arePlain ? PLAIN : 0));
     }
 
-    private static int readCountAndPlain(ByteSource in) {
+    static int readCountAndPlain(ByteSource in) {
         return in.varint(ContextFormat.MAX_COUNT << 1 | PLAIN);
     }
 
@@ -90,16 +96,12 @@ final class ElementsFormat {
         return putVarint(target, at, hlc - baseHlc(header, actor));
     }
 
-    /** Leaves the elements packed if they are plain; otherwise it reads nothing, and returns false. */
-    static boolean maybePack(PackedHeader into, ByteSource in, int typeOffset) {
+    /** Leaves the elements packed if they are all of a small collection; otherwise it returns false. Reads nothing. */
+    static boolean maybePack(Causal header, ByteSource in, int typeOffset, boolean isChecked) {
         int countOffset = in.offset();
-        int countAndPlain = readCountAndPlain(in);
-        if ((countAndPlain & PLAIN) == 0) {
-            in.rewindTo(countOffset);
-            return false;
-        }
-        into.set(in.bytes(), in.endOffset(), typeOffset, countOffset, countAndPlain >>> 1);
-        return true;
+        boolean isSound = isChecked || PackedCheck.passes(header, in);
+        in.rewindTo(countOffset);
+        return isSound && header.packed.read(in.bytes(), in.endOffset(), typeOffset, countOffset);
     }
 
     static long valueBytes(Causal header) {

@@ -57,6 +57,21 @@ public abstract sealed class EncodedRecord extends VisibleRecord permits Collect
                 : wrap(source, offset, size, true);
     }
 
+    /**
+     * {@link #wrap} for a record that is only stored. A header is copied to {@link #ownArray}, and its elements are not
+     * decoded.
+     *
+     * @param isOwn whether this process has written the bytes
+     */
+    public Record wrapToStore(byte[] source, int offset, int size, boolean isOwn) {
+        if (size < 2 || source[offset] != KIND_ELEMENTS) {
+            return wrap(source, offset, size, isOwn).keepEncoded(source, offset, size);
+        }
+        byte[] copy = ownArray(size);
+        System.arraycopy(source, offset, copy, 0, size);
+        return (isOwn ? wrapOwn(copy, 0, size) : wrapCausal(copy, 0, size, false, true)).keepEncoded(copy, 0, size);
+    }
+
     /** Such a header always shows a collection that has elements and does not expire. */
     private Record wrapUsualHeader(byte[] source, int size) {
         clear();
@@ -81,7 +96,7 @@ public abstract sealed class EncodedRecord extends VisibleRecord permits Collect
             throw new IllegalArgumentException("record of " + size + " bytes");
         }
         if (source[offset] != KIND_REGISTER) {
-            return wrapCausal(source, offset, size, isChecked);
+            return wrapCausal(source, offset, size, isChecked, isChecked && offset == 0);
         }
         causal = false;
         hasAll = false;
@@ -109,13 +124,14 @@ public abstract sealed class EncodedRecord extends VisibleRecord permits Collect
         return self();
     }
 
-    private Record wrapCausal(byte[] source, int offset, int size, boolean isChecked) {
+    private Record wrapCausal(byte[] source, int offset, int size, boolean isChecked, boolean mayPack) {
         if (source[offset] < KIND_CAUSAL || source[offset] > KIND_ELEMENTS) {
             throw new IllegalArgumentException("record kind " + source[offset]);
         }
         clear();
         CausalRoom room = room();
-        CausalFormat.decode(room.state, room.source.set(source, offset + 1, size - 1), source[offset], isChecked);
+        CausalFormat.decode(
+                room.state, room.source.set(source, offset + 1, size - 1), source[offset], isChecked, mayPack);
         return settle();
     }
 

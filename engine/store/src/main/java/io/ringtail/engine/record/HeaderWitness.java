@@ -1,11 +1,8 @@
 package io.ringtail.engine.record;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes and encodes whole headers, as a witness of the {@link Shortcut}s that work on their bytes. Stateless. */
@@ -16,7 +13,7 @@ final class HeaderWitness {
     static Causal decode(Causal header) {
         Causal plain = new Causal();
         byte[] bytes = header.packed.bytes;
-        CausalFormat.decode(plain, new ByteSource().set(bytes, 1, header.packed.size - 1), bytes[0], false);
+        CausalFormat.decode(plain, new ByteSource().set(bytes, 1, header.packed.size - 1), bytes[0], false, false);
         return plain;
     }
 
@@ -57,56 +54,39 @@ final class HeaderWitness {
         return Arrays.copyOf(bytes, CausalFormat.encode(header, bytes, 0, true));
     }
 
-    /** A walk over packed elements shows each of them, and takes all their names for different. */
-    static void checkWalk(Causal header, long nowMillis) {
-        PackedCursor cursor = new PackedCursor();
-        List<ByteBuffer> quick = new ArrayList<>();
-        for (header.packed.begin(cursor); cursor.next(); ) {
-            quick.add(ByteBuffer.wrap(cursor.bytes, cursor.nameOffset, cursor.nameSize));
-            quick.add(valueAt(cursor));
-        }
-        List<ByteBuffer> plain = new ArrayList<>();
-        Set<ByteBuffer> names = new HashSet<>();
-        for (Element element : shown(header, nowMillis)) {
-            ByteBuffer name = ByteBuffer.wrap(element.nameArray, element.nameOffset, element.nameSize);
-            if (names.add(name)) {
-                plain.add(name);
-                plain.add(valueOf(element));
-            }
-        }
-        Shortcut.PACKED_ELEMENTS.check(quick.equals(plain), () -> "a walk misreads " + decode(header));
+    static void checkCount(Causal header, long nowMillis, int count) {
+        Shortcut.PACKED_ELEMENTS.check(
+                new ShownElements().of(decode(header), nowMillis).count() == count,
+                () -> "it counts " + count + " in " + decode(header));
     }
 
     /** @param found null if the search has found no element of the name */
     static void checkSearch(
-            Causal header, long nowMillis, @Nullable PackedCursor found, byte[] name, int offset, int size) {
-        List<ByteBuffer> plain = new ArrayList<>();
-        for (Element element : shown(header, nowMillis)) {
-            if (element.hasName(name, offset, size)) {
-                plain.add(valueOf(element));
-            }
-        }
+            Causal header, long nowMillis, @Nullable NamedValue found, byte[] name, int offset, int size) {
+        ShownElements plain = new ShownElements().of(decode(header), nowMillis);
         Shortcut.PACKED_ELEMENTS.check(
-                plain.equals(found == null ? List.of() : List.of(valueAt(found))),
+                contentOf(found).equals(contentOf(plain.find(name, offset, size) ? plain : null)),
                 () -> "a search misreads " + decode(header));
     }
 
-    private static List<Element> shown(Causal header, long nowMillis) {
-        Causal plain = decode(header);
-        List<Element> shown = new ArrayList<>();
-        for (int i = 0; i < plain.elementCount(); i++) {
-            if (plain.shows(plain.elements().get(i), plain.collectionEndMillis(), nowMillis)) {
-                shown.add(plain.elements().get(i));
-            }
+    /** Compares all names, values and expiries in their order. */
+    static void checkWalk(Causal header, long nowMillis) {
+        ShownElements quick = new ShownElements().of(header, nowMillis);
+        ShownElements plain = new ShownElements().of(decode(header), nowMillis);
+        boolean areSame = true;
+        for (boolean hasNext = true; areSame && hasNext; ) {
+            hasNext = quick.nextPacked();
+            areSame = contentOf(hasNext ? quick : null).equals(contentOf(plain.next() ? plain : null));
         }
-        return shown;
+        Shortcut.PACKED_ELEMENTS.check(areSame, () -> "a walk misreads " + decode(header));
     }
 
-    private static ByteBuffer valueAt(PackedCursor cursor) {
-        return ByteBuffer.wrap(cursor.bytes, cursor.valueOffset(), cursor.valueSize);
-    }
-
-    private static ByteBuffer valueOf(Element element) {
-        return ByteBuffer.wrap(element.valueArray, element.valueOffset, element.valueSize);
+    private static List<?> contentOf(@Nullable NamedValue shown) {
+        return shown == null
+                ? List.of()
+                : List.of(
+                        ByteBuffer.wrap(shown.nameArray, shown.nameOffset, shown.nameSize),
+                        ByteBuffer.wrap(shown.valueArray, shown.valueOffset, shown.valueSize),
+                        shown.endMillis);
     }
 }

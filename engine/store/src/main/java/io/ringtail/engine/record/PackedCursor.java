@@ -1,8 +1,13 @@
 package io.ringtail.engine.record;
 
+import static io.ringtail.engine.record.ElementsFormat.ADDEND;
 import static io.ringtail.engine.record.ElementsFormat.EMPTY;
+import static io.ringtail.engine.record.ElementsFormat.ENDS;
 import static io.ringtail.engine.record.ElementsFormat.NEXT;
+import static io.ringtail.engine.record.ElementsFormat.PACKABLE;
 import static io.ringtail.engine.record.ElementsFormat.SAME_EVENT;
+import static io.ringtail.engine.record.ElementsFormat.SAME_PLACE;
+import static io.ringtail.engine.record.Numbers.LONG;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -10,8 +15,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Walks over the bytes of {@linkplain ElementsFormat plain elements} and tells where the parts of each element are.
- * It checks nothing: this process has written the bytes. Reused; confined to one thread at a time.
+ * Walks over the bytes of {@linkplain PackedHeader packed elements} and tells where the parts of each element are.
+ * The bytes have been checked before. Reused; confined to one thread at a time.
  */
 final class PackedCursor {
     /** In place of the offset of a version: there is no such element. */
@@ -34,8 +39,14 @@ final class PackedCursor {
     int versionOffset;
     /** The same of the element before. */
     int previousVersionOffset;
-    /** Where the bytes behind flags and version begin. */
-    int bodyOffset;
+
+    int flags;
+
+    /** Where the gap is, if there is one. */
+    private int gapOffset;
+
+    /** Where the bytes begin that do not depend on the element before. */
+    int contentOffset;
 
     int nameOffset;
     int nameSize;
@@ -62,27 +73,47 @@ final class PackedCursor {
         }
         byte[] array = bytes;
         offset = at;
-        int flags = array[at++];
+        flags = array[at++];
         previousVersionOffset = versionOffset;
         if ((flags & SAME_EVENT) == 0) {
             versionOffset = at;
             at = behindVersion(array, at);
         }
-        bodyOffset = at;
-        if ((flags & NEXT) == 0) {
-            at = behindVarint(array, at);
-        }
+        gapOffset = at;
+        contentOffset = (flags & NEXT) == 0 ? behindVarint(array, at) : at;
+        at = contentOffset + ((flags & ENDS) == 0 ? 0 : Long.BYTES);
         nameSize = varint(array, at);
         nameOffset = behindVarint(array, at);
         at = nameOffset + nameSize;
-        if ((flags & EMPTY) == 0) {
+        if ((flags & (EMPTY | ADDEND)) == 0) {
             valueSize = varint(array, at);
             at = behindVarint(array, at) + valueSize;
         } else {
             valueSize = 0;
+            at += isAddend() ? Long.BYTES : 0;
         }
         endOffset = at;
         return true;
+    }
+
+    /** Whether there is a next element that this cursor can read. */
+    boolean hasPackableNext() {
+        return endOffset < limit && (bytes[endOffset] & ~PACKABLE) == 0;
+    }
+
+    /** Moves on if the next element has the place of this one. It then has the same name, and a later version. */
+    boolean nextNamesake() {
+        if (endOffset == limit || (bytes[endOffset] & NEXT) != 0) {
+            return false;
+        }
+        int at = (bytes[endOffset] & SAME_EVENT) == 0 ? behindVersion(bytes, endOffset + 1) : endOffset + 1;
+        return varlong(bytes, at) == SAME_PLACE && next();
+    }
+
+    void moveTo(int elementOffset, int versionBeforeOffset) {
+        endOffset = elementOffset;
+        versionOffset = versionBeforeOffset;
+        boolean ignored = next();
     }
 
     /** Moves to the first element of a name. If there is none, {@link #versionOffset} is that of the last one. */
@@ -91,48 +122,55 @@ final class PackedCursor {
         return findNext(name, from, size);
     }
 
-    /** Moves to the element at an offset, and tells whether it has a name. */
-    boolean isAt(int elementOffset, int versionBeforeOffset, byte[] name, int from, int size) {
-        endOffset = elementOffset;
-        versionOffset = versionBeforeOffset;
-        return next() && isNamed(name, from, size);
-    }
-
-    private boolean isNamed(byte[] name, int from, int size) {
+    boolean isNamed(byte[] name, int from, int size) {
         return Arrays.equals(bytes, nameOffset, nameOffset + nameSize, name, from, from + size);
     }
 
-    /** Whether several elements have a name. Moves this cursor. */
-    boolean isRepeated(byte[] name, int from, int size) {
-        return find(name, from, size) && findNext(name, from, size);
+    /** Whether the element's name comes again, other than in its {@linkplain #nextNamesake namesakes}. */
+    boolean isRepeated() {
+        int start = offset;
+        int versionBefore = previousVersionOffset;
+        while (nextNamesake()) {
+            // These are read together with the element.
+        }
+        boolean isSo = findNext(bytes, nameOffset, nameSize);
+        moveTo(start, versionBefore);
+        return isSo;
     }
 
     /** How many places are left out before the element. */
     long gap() {
-        long gap = 0;
-        for (int at = nameSizeOffset() - 1; at >= bodyOffset; at--) {
-            gap = gap << 7 | (bytes[at] & 0x7F);
-        }
-        return gap;
+        return (flags & NEXT) == 0 ? varlong(bytes, gapOffset) : 0;
     }
 
-    int nameSizeOffset() {
-        return nameOffset - Numbers.varintSize(nameSize);
+    /** 0 is never. */
+    long endMillis() {
+        return (flags & ENDS) == 0 ? 0 : (long) LONG.get(bytes, contentOffset);
     }
 
-    /** Whether the element has the version that stands at an offset, which may be {@link #NONE}. */
-    boolean hasVersionAt(int other) {
-        return other != NONE
-                && Arrays.equals(
-                        bytes, other, behindVersion(bytes, other),
-                        bytes, versionOffset, behindVersion(bytes, versionOffset));
+    boolean isEnded(long nowMillis) {
+        return (flags & ENDS) != 0 && endMillis() <= nowMillis;
+    }
+
+    boolean isAddend() {
+        return (flags & ADDEND) != 0;
+    }
+
+    /** @param actorIndex among the header's members */
+    boolean isAddendOf(int actorIndex) {
+        return isAddend() && varint(bytes, versionOffset) == actorIndex;
+    }
+
+    /** Of an addend. */
+    long sum() {
+        return (long) LONG.get(bytes, endOffset - Long.BYTES);
     }
 
     int valueOffset() {
         return endOffset - valueSize;
     }
 
-    private boolean findNext(byte[] name, int from, int size) {
+    boolean findNext(byte[] name, int from, int size) {
         while (true) {
             if (size > 0) {
                 passOthers(size, name[from + size - 1]);
@@ -155,19 +193,24 @@ final class PackedCursor {
         int end = endOffset;
         int version = versionOffset;
         while (end < limit) {
-            int flags = array[end];
-            boolean isSameEvent = (flags & SAME_EVENT) != 0;
+            int its = array[end];
+            boolean isSameEvent = (its & SAME_EVENT) != 0;
             int at = isSameEvent ? end + 1 : behindVersion(array, end + 1);
+            if ((its & (NEXT | ENDS)) != NEXT) {
+                at = ((its & NEXT) == 0 ? behindVarint(array, at) : at) + ((its & ENDS) == 0 ? 0 : Long.BYTES);
+            }
             int otherSize = array[at];
-            if ((flags & NEXT) == 0 || otherSize < 0 || otherSize == size && array[at + size] == lastByte) {
+            if (otherSize < 0 || (otherSize == size && array[at + size] == lastByte)) {
                 break;
             }
             at += 1 + otherSize;
-            if ((flags & EMPTY) == 0) {
+            if ((its & (EMPTY | ADDEND)) == 0) {
                 if (array[at] < 0) {
                     break;
                 }
                 at += 1 + array[at];
+            } else if ((its & ADDEND) != 0) {
+                at += Long.BYTES;
             }
             version = isSameEvent ? version : end + 1;
             end = at;
@@ -198,6 +241,14 @@ final class PackedCursor {
             at++;
         }
         return at + 1;
+    }
+
+    private static long varlong(byte[] array, int offset) {
+        long value = 0;
+        for (int at = behindVarint(array, offset) - 1; at >= offset; at--) {
+            value = value << 7 | (array[at] & 0x7F);
+        }
+        return value;
     }
 
     static int varint(byte[] array, int offset) {

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class ShownElements extends NamedValue {
     /** Where a header may have several elements of one name. */
     private enum Repeats {
-        NONE,
         /** At one place: a value, and what was added to it. */
         ADJACENT,
         /** Several actors have written the header. A walk finds out first, because a search for each name is slow. */
@@ -27,28 +26,40 @@ public final class ShownElements extends NamedValue {
     private @Nullable Causal header;
     private long nowMillis;
     private long collectionEnd;
-    private Repeats repeats = Repeats.NONE;
+    private Repeats repeats = Repeats.ADJACENT;
     private int next;
     /** Whether {@link #packed} is what moves, and not {@link #next}. */
     private boolean isPacked;
 
     private int packedCount;
+    private boolean isPlain;
+
+    // What the elements of one name come to so far.
+    private boolean hasValue;
+    private boolean hasAddends;
+    private long sum;
+    private int overflows;
+
     private final PackedCursor packed = new PackedCursor();
     private final SeenNames names = new SeenNames();
     private final byte[] digits = new byte[Decimal.MAX_SIZE];
 
     /** Begins before the first element of a header that {@linkplain Record#showsCollection shows a collection}. */
     public ShownElements of(Record record, long moment) {
-        Causal causal = record.causal();
+        return of(record.causal(), moment);
+    }
+
+    ShownElements of(Causal causal, long moment) {
         header = causal;
         nowMillis = moment;
         collectionEnd = causal.collectionEndMillis();
         next = 0;
         isPacked = causal.showsPacked(moment);
         // An actor replaces what it has written itself, so that alone it leaves each name at one place.
-        repeats = causal.context.members.size() > 1 ? Repeats.UNKNOWN : isPacked ? Repeats.NONE : Repeats.ADJACENT;
+        repeats = causal.context.members.size() > 1 ? Repeats.UNKNOWN : Repeats.ADJACENT;
         if (isPacked) {
             causal.packed.begin(packed);
+            isPlain = causal.packed.isPlain;
             packedCount = causal.packed.count;
             }
         return this;
@@ -59,7 +70,7 @@ public final class ShownElements extends NamedValue {
         if (repeats == Repeats.UNKNOWN) {
             repeats = isPacked ? repeatsOfPacked() : repeatsOf(header().elements());
         }
-        return isPacked && repeats == Repeats.NONE;
+        return isPacked && repeats == Repeats.ADJACENT;
     }
 
     private Repeats repeatsOfPacked() {
@@ -67,9 +78,19 @@ public final class ShownElements extends NamedValue {
         boolean areNew = true;
         for (packed.rewind(); areNew && packed.next(); ) {
             areNew = names.add(packed.bytes, packed.nameOffset, packed.nameSize);
+            boolean ignored = passName();
         }
         packed.rewind();
-        return areNew ? Repeats.NONE : Repeats.ANYWHERE;
+        return areNew ? Repeats.ADJACENT : Repeats.ANYWHERE;
+    }
+
+    /** Moves to the last packed element of the cursor's name and place. Returns whether any of them is shown. */
+    private boolean passName() {
+        boolean isShown = !packed.isEnded(nowMillis);
+        while (packed.nextNamesake()) {
+            isShown |= !packed.isEnded(nowMillis);
+        }
+        return isShown;
     }
 
     private Repeats repeatsOf(Elements elements) {
@@ -111,11 +132,11 @@ public final class ShownElements extends NamedValue {
     /** Moves on to the next; false at the end. */
     public boolean next() {
         if (walksPacked()) {
-            boolean hasNext = packed.next();
+            boolean hasNext = nextPacked();
             if (Witnesses.ARE_ON && !hasNext && header().isPacked()) {
                 HeaderWitness.checkWalk(header(), nowMillis);
             }
-            return hasNext && showPacked();
+            return hasNext;
         }
         isPacked = false;
         Elements elements = header().elements();
@@ -130,11 +151,36 @@ public final class ShownElements extends NamedValue {
         return false;
     }
 
+    boolean nextPacked() {
+        while (packed.next()) {
+            if (showPacked()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The cursor is at the first element of a name. Returns false if all of them have expired. */
     private boolean showPacked() {
-        name(packed.bytes, packed.nameOffset, packed.nameSize);
-        value(packed.bytes, packed.valueOffset(), packed.valueSize);
-        endMillis = 0;
-        return true;
+        beginName(packed.bytes, packed.nameOffset, packed.nameSize);
+        do {
+            if (packed.isEnded(nowMillis)) {
+                continue;
+            }
+            if (packed.isAddend()) {
+                add(packed.sum());
+            } else {
+                takeValue(packed.bytes, packed.valueOffset(), packed.valueSize, packed.endMillis());
+            }
+        } while (!isPlain && packed.nextNamesake());
+        return endName();
+    }
+
+    private boolean witnessed(boolean isFound, byte[] name, int offset, int size) {
+        if (Witnesses.ARE_ON && header().isPacked()) {
+            HeaderWitness.checkSearch(header(), nowMillis, isFound ? this : null, name, offset, size);
+        }
+        return isFound;
     }
 
     private boolean isNamedBefore(int index) {
@@ -150,16 +196,12 @@ public final class ShownElements extends NamedValue {
 
     /** Moves to the element of a name; false when there is none. A walk has to begin anew with {@link #of} then. */
     public boolean find(byte[] name, int offset, int size) {
-        if (isPacked && (repeats == Repeats.NONE || !packed.isRepeated(name, offset, size))) {
-            boolean isFound = packed.find(name, offset, size);
-            if (Witnesses.ARE_ON && header().isPacked()) {
-                HeaderWitness.checkSearch(header(), nowMillis, isFound ? packed : null, name, offset, size);
-            }
-            if (!isFound) {
-                return false;
-            }
+        if (isPacked && !packed.find(name, offset, size)) {
+            return witnessed(false, name, offset, size);
+        }
+        if (isPacked && (repeats == Repeats.ADJACENT || !packed.isRepeated())) {
             header().packed.found(packed);
-            return showPacked();
+            return witnessed(showPacked(), name, offset, size);
         }
         isPacked = false;
         Elements elements = header().elements();
@@ -190,7 +232,11 @@ public final class ShownElements extends NamedValue {
     /** How many there are. */
     public int count() {
         if (walksPacked()) {
-            return packedCount;
+            int count = isPlain ? packedCount : countPacked();
+            if (Witnesses.ARE_ON && header().isPacked()) {
+                HeaderWitness.checkCount(header(), nowMillis, count);
+            }
+            return count;
         }
         int count = 0;
         int before = next;
@@ -199,6 +245,18 @@ public final class ShownElements extends NamedValue {
             count++;
         }
         next = before;
+        return count;
+    }
+
+    private int countPacked() {
+        int end = packed.endOffset;
+        int version = packed.versionOffset;
+        int count = 0;
+        for (packed.rewind(); packed.next(); ) {
+            count += passName() ? 1 : 0;
+        }
+        packed.endOffset = end;
+        packed.versionOffset = version;
         return count;
     }
 
@@ -221,7 +279,7 @@ public final class ShownElements extends NamedValue {
      */
     public long nextEndMillis() {
         long first = Long.MAX_VALUE;
-        boolean mayEnd = !isPacked && header().elements().haveEnds();
+        boolean mayEnd = header().hasElementEnds();
         while (mayEnd && next()) {
             first = endMillis == 0 ? first : Math.min(first, endMillis);
         }
@@ -231,44 +289,67 @@ public final class ShownElements extends NamedValue {
     private void show(int first) {
         Elements elements = header().elements();
         Element shown = elements.get(first);
-        name(shown.nameArray, shown.nameOffset, shown.nameSize);
-        if (shown.kind == Element.VALUE && !isInReach(first + 1, shown)) {
-            value(shown);
-            return;
-        }
-        Element latest = shown.kind == Element.VALUE ? shown : null;
-        long sum = shown.kind == Element.ADDEND ? shown.sum : 0;
-        int overflows = 0;
-        boolean isNumber = shown.kind == Element.ADDEND;
-        for (int i = first + 1; isInReach(i, shown); i++) {
-            Element other = elements.get(i);
-            if (!isNamesake(i, first) || !isShown(other)) {
+        beginName(shown.nameArray, shown.nameOffset, shown.nameSize);
+        Element latest = null;
+        for (int i = first; isInReach(i, shown); i++) {
+            Element each = elements.get(i);
+            if (i > first && (!isNamesake(i, first) || !isShown(each))) {
                 continue;
             }
-            if (other.kind == Element.ADDEND) {
-                isNumber = true;
-                overflows += overflow(sum, other.sum);
-                sum += other.sum;
-            } else if (latest == null || Record.compareVersion(other.hlc, other.actor, latest.hlc, latest.actor) > 0) {
-                latest = other;
+            if (each.kind == Element.ADDEND) {
+                add(each.sum);
+            } else if (latest == null || Record.compareVersion(each.hlc, each.actor, latest.hlc, latest.actor) > 0) {
+                latest = each;
+                takeValue(each.valueArray, each.valueOffset, each.valueSize, each.endMillis);
             }
         }
-        if (latest != null) {
-            value(latest);
-        }
-        if (isNumber && (latest == null || Decimal.isLong(valueArray, valueOffset, valueSize))) {
-            long base = latest == null ? 0 : Decimal.parse(valueArray, valueOffset, valueSize);
-            overflows += overflow(sum, base);
-            long nearest = overflows == 0 ? sum + base : overflows < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
-            int offset = Decimal.format(nearest, digits);
+        boolean ignored = endName();
+    }
+
+    private void beginName(byte[] array, int offset, int size) {
+        name(array, offset, size);
+        hasValue = false;
+        hasAddends = false;
+        sum = 0;
+        overflows = 0;
+        endMillis = 0;
+    }
+
+    private void takeValue(byte[] array, int offset, int size, long itsEndMillis) {
+        value(array, offset, size);
+        endMillis = itsEndMillis;
+        hasValue = true;
+    }
+
+    private void add(long addend) {
+        overflows += overflow(sum, addend);
+        sum += addend;
+        hasAddends = true;
+    }
+
+    /** Adds the addends to the value, if that is a number. Returns whether there is anything to show. */
+    private boolean endName() {
+        if (hasAddends && (!hasValue || Decimal.isLong(valueArray, valueOffset, valueSize))) {
+            add(hasValue ? Decimal.parse(valueArray, valueOffset, valueSize) : 0);
+            int offset = Decimal.format(overflows == 0 ? sum : overflows < 0 ? Long.MIN_VALUE : Long.MAX_VALUE, digits);
             value(digits, offset, digits.length - offset);
-            endMillis = latest == null ? 0 : latest.endMillis;
         }
+        return hasValue || hasAddends;
     }
 
     /** Whether what an actor has added to the number at a name still fits into a sum after an increment. */
     public boolean hasRoomToCount(byte[] name, int offset, int size, long actor, long delta) {
-        for (int i = 0; !header().isPacked() && i < header().elements().size(); i++) {
+        if (isPacked && header().isPacked()) {
+            int actorIndex = header().context.members.indexOf(actor);
+            boolean fits = true;
+            for (boolean isAt = !isPlain && header().packed.findAgain(packed, name, offset, size);
+                    isAt;
+                    isAt = packed.findNext(name, offset, size)) {
+                fits &= !packed.isAddendOf(actorIndex) || ActorCounts.fits(packed.sum(), delta);
+            }
+            return fits;
+        }
+        for (int i = 0; i < header().elements().size(); i++) {
             Element element = header().elements().get(i);
             if (element.kind == Element.ADDEND && element.actor == actor && !ActorCounts.fits(element.sum, delta)
                     && element.hasName(name, offset, size)) {
@@ -283,10 +364,7 @@ public final class ShownElements extends NamedValue {
         return ActorCounts.fits(a, b) ? 0 : Long.signum(a);
     }
 
-    private void value(Element element) {
-        value(element.valueArray, element.valueOffset, element.valueSize);
-        endMillis = element.endMillis;
-    }
+    
 
     /**
      * Tells in one pass that names are all different. It keeps only their hashes, so it may take two names for one, but

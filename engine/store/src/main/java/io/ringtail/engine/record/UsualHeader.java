@@ -66,8 +66,7 @@ final class UsualHeader {
         context.members.append(actor, hlcIn(bytes, shift + MEMBERS));
         into.cleared.append(actor, hlcIn(bytes, shift + CLEARED));
         into.append().set(begunHlc, actor, false, bytes, 0, 0).beginCollection();
-        int count = PackedCursor.varint(bytes, shift + ELEMENTS) >>> 1;
-        into.packed.set(bytes, size, shift + TYPE, shift + ELEMENTS, count);
+        boolean ignored = into.packed.read(bytes, size, shift + TYPE, shift + ELEMENTS);
     }
 
     private static long hlcIn(byte[] bytes, int vectorOffset) {

@@ -44,7 +44,7 @@ class CausalFormatTest {
         byte[] bytes = bytes(parts);
         Causal record = new Causal();
         int kind = collection ? Record.KIND_COLLECTION : Record.KIND_CAUSAL;
-        CausalFormat.decode(record, new ByteSource().set(bytes, 0, bytes.length), kind, false);
+        CausalFormat.decode(record, new ByteSource().set(bytes, 0, bytes.length), kind, false, false);
         return record;
     }
 
@@ -83,7 +83,7 @@ class CausalFormatTest {
     void whatIsReadAgainIsAllThatIsThere() {
         byte[] bytes = bytes(0, VECTOR, NO_COUNTS, 1, LATEST_OF_2);
         Causal record = decode(false, 0, of(1, 9L, 90L), NO_COUNTS, 1, of(LATEST, 0, 0));
-        CausalFormat.decode(record, new ByteSource().set(bytes, 0, bytes.length), Record.KIND_CAUSAL, false);
+        CausalFormat.decode(record, new ByteSource().set(bytes, 0, bytes.length), Record.KIND_CAUSAL, false, false);
         assertThat(record).hasToString("{1:10 2:20} [20@2 0 bytes]");
         Context context = context(1, FLOOR_FLAG, 30L, 3L, 0, 0);
         byte[] other = bytes(1, 0, VECTOR, NO_COUNTS);

@@ -1,6 +1,7 @@
 package io.ringtail.engine.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIllegalArgumentException;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -68,6 +69,25 @@ class PackedHeaderPropertyTest {
         assertThat(new ShownElements().of(packed, 0).count()).isEqualTo(2);
     }
 
+    @Test
+    void fieldsThatExpireOrAreCountedStayPackedAtLeaderAndFollower() {
+        byte[] seven = {'7'};
+        ElementChanges changes = new ElementChanges().begin(CollectionType.HASH);
+        changes.put(name(2), 0, 2, seven, 0, 1, 500, false);
+        packed.copyOf(new Record().changeElements(2, 0, changes, new Context(), true, 0));
+        for (int time = 3; time <= 4; time++) {
+            changes.begin(CollectionType.HASH).add(name(2), 0, 2, 5, true);
+            packed.changeElements(time, 0, changes, new Context().of(packed), false, 0);
+        }
+        copy.wrapToStore(bytes(packed), 0, packed.size(), false);
+
+        ShownElements field = new ShownElements().of(copy, 499);
+        assertThat(copy.isLive(499) && field.next()).isTrue();
+        assertThat(text(field)).isEqualTo("f2=3137 until 500");
+        assertThat(List.of(packed.isPacked(), copy.isPacked())).containsOnly(true);
+        assertThat(copy.isLive(500)).isFalse();
+    }
+
     private byte[] step(int actor, byte[][] replicas, boolean staysPlain, String where) {
         byte[] before = replicas[actor];
         byte[] source = before.clone();
@@ -90,15 +110,30 @@ class PackedHeaderPropertyTest {
         List<Object> expected = shown(decoded, moment);
         assertThat(shown(copy.copyOf(packed), moment)).as(where).isEqualTo(expected);
         assertThat(shown(packed, moment)).as(where).isEqualTo(expected);
+        checkDamaged(bytes(decoded), where);
         return bytes(decoded);
+    }
+
+    /** A follower checks a header without decoding it, and has to refuse what the decoder refuses. */
+    private void checkDamaged(byte[] sound, String where) {
+        for (int i = 0; i < 4; i++) {
+            byte[] damaged = sound.clone();
+            int at = random.nextInt(damaged.length);
+            damaged[at] = (byte) (i == 0 ? 0 : damaged[at] ^ (1 << random.nextInt(8)));
+            boolean isRefused = catchIllegalArgumentException(() -> decoded(damaged)) != null;
+            assertThat(catchIllegalArgumentException(() -> copy.wrapToStore(damaged, 0, damaged.length, false)) != null)
+                    .as(where)
+                    .isEqualTo(isRefused);
+        }
     }
 
     private Consumer<Record> anyChange(int actor, Record held, byte[] other, boolean mergesOnly) {
         long endMillis = random.nextBoolean() ? 0 : nowMillis + 1 + random.nextInt(40);
         long floorHlc = (nowMillis - random.nextInt(100) << 16) - random.nextInt(2);
         return switch (mergesOnly ? 0 : random.nextInt(40)) {
-            case 0, 1, 2, 3 -> record -> record.merge(
-                    record == packed ? new Record().wrapOwn(other, 0, other.length) : decoded(other));
+            case 0, 1, 2, 3 ->
+                record ->
+                        record.merge(record == packed ? new Record().wrapOwn(other, 0, other.length) : decoded(other));
             case 4 -> record -> record.addTombstone(hlc, actor, null);
             case 5 -> record -> record.merge(new Record().setTombstone(hlc, actor));
             case 6, 7 -> record -> record.expire(hlc, actor, endMillis, nowMillis);
@@ -107,7 +142,7 @@ class PackedHeaderPropertyTest {
             case 11 -> record -> record.prune(1);
             case 12 -> held.isCausal() && held.maxActor() == actor ? record -> record.reversion(hlc) : Record::detach;
             case 13 -> changeOfElements(actor, held, decoded(other), true);
-            default -> changeOfElements(actor, held, held, random.nextInt(6) > 0);
+            default -> changeOfElements(actor, held, held, random.nextInt(3) == 0);
         };
     }
 
@@ -121,15 +156,26 @@ class PackedHeaderPropertyTest {
             byte[] name = name(number);
             byte[] value = new byte[1 + (random.nextInt(20) == 0 ? 120 : 0) + random.nextInt(12)];
             random.nextBytes(value);
+            if (random.nextBoolean()) {
+                Arrays.fill(value, (byte) ('1' + random.nextInt(9)));
+            }
             boolean isThere = !begins && new ShownElements().of(held, nowMillis).find(name, 0, name.length);
             // Removals leave the elements plain, as puts do.
-            int kind = !staysPlain ? random.nextInt(8) : random.nextInt(5) == 0 ? 7 : -1;
-            if (kind > 2 && isThere) {
+            int kind = !staysPlain ? random.nextInt(8) : isThere && random.nextInt(5) == 0 ? 7 : -1;
+            if (kind > 5 && isThere) {
                 changes.remove(name, 0, name.length);
-            } else if (kind == 0) {
+            } else if (kind == 0 || kind > 3) {
                 changes.add(name, 0, name.length, 5, isThere);
             } else {
-                changes.put(name, 0, name.length, value, 1, value.length - 1, kind == 1 ? nowMillis + 5 : 0, isThere);
+                changes.put(
+                        name,
+                        0,
+                        name.length,
+                        value,
+                        1,
+                        value.length - 1,
+                        kind == 1 || kind == 2 ? nowMillis + 1 + random.nextInt(60) : 0,
+                        isThere);
             }
         });
         Context seen = new Context().of(read);
@@ -155,6 +201,7 @@ class PackedHeaderPropertyTest {
         for (int i = 0; i < names; i++) {
             if (elements.find(name(i), 0, name(i).length)) {
                 found.add(text(elements));
+                shown.add(elements.hasRoomToCount(name(i), 0, name(i).length, 0, Long.MAX_VALUE - 7));
             }
         }
         assertThat(elements.of(record, moment).count()).isEqualTo(found.size());
@@ -164,6 +211,7 @@ class PackedHeaderPropertyTest {
         }
         assertThat(walked).containsExactlyInAnyOrderElementsOf(found);
         shown.add(walked);
+        shown.add(elements.of(record, moment).nextEndMillis());
         return shown;
     }
 
