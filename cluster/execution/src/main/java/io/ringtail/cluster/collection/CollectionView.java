@@ -16,6 +16,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.Iterator;
 import java.util.List;
@@ -35,6 +36,9 @@ public final class CollectionView implements ElementTracker {
 
     private static final int STEPS_PER_SEEK = 64;
     private static final int STEPS_PER_ROUND_TRIP = 512;
+    private static final int PROBED_MAX = 16;
+    /** A command may go on to read the record of each element that it has picked. */
+    private static final int PICKED_MAX = 1024;
 
     final NodeCollections node;
     final Overlay overlay;
@@ -90,16 +94,21 @@ public final class CollectionView implements ElementTracker {
      * @param fromHash unsigned
      */
     public PausingCursor members(Key key, Record header, long fromHash) {
-        if (!header.hasElementsOutside()) {
-            return NameCursor.ofHeld(key, header, fromHash, section.nowMillis());
-        }
+        return members(key, header, HashSpan.from(fromHash));
+    }
+
+    /** The same, but the scan may pause for good behind the span. */
+    PausingCursor members(Key key, Record header, HashSpan span) {
+        long fromHash = span.fromHash();
         MemberCursor spilled = spilled(key, header, fromHash);
         if (spilled != null) {
             return spilled;
         }
-        SortedElements packed = packed(key, header);
-        if (packed != null) {
-            return new PackedMembers(packed, key, header.causal().type(), fromHash);
+        if (sorted(key, header, span) instanceof SortedElements sorted) {
+            return new PackedMembers(sorted, key, header.causal().type(), fromHash);
+        }
+        if (!header.hasElementsOutside()) {
+            return NameCursor.ofHeld(key, header, fromHash, section.nowMillis());
         }
         if (sourceShows(key)) {
             return overlay.source().members(key, header, fromHash);
@@ -142,7 +151,7 @@ public final class CollectionView implements ElementTracker {
 
     /** Null unless an earlier command of the job has spilled the collection. */
     private @Nullable MemberCursor spilled(Key key, Record header, long fromHash) {
-        if (!overlay.isSuspended()) {
+        if (!overlay.isSuspended() || !header.hasElementsOutside()) {
             return null;
         }
         int type = header.causal().type();
@@ -156,11 +165,16 @@ public final class CollectionView implements ElementTracker {
         return new MemberCursor(records, key, header, fromHash, section.nowMillis());
     }
 
-    /** All elements of a large collection in the order of their hashes, if they are at hand; else null. */
-    public @Nullable SortedElements packed(Key key, Record header) {
-        return header.hasElementsOutside() && !overlay.changes().touch(key)
-                ? overlay.source().packed(key, header)
-                : null;
+    /** All elements of a set or a hash in the order of their hashes, if they are at hand; else null. */
+    public @Nullable SortedElements sorted(Key key, Record header) {
+        return sorted(key, header, HashSpan.ALL);
+    }
+
+    private @Nullable SortedElements sorted(Key key, Record header, HashSpan span) {
+        if (!header.hasElementsOutside()) {
+            return header.showsCollection() ? SortedElements.of(header, section.nowMillis()) : null;
+        }
+        return overlay.changes().touch(key) ? null : overlay.source().packed(key, header, span);
     }
 
     long count(Key key, Record header) {
@@ -184,12 +198,20 @@ public final class CollectionView implements ElementTracker {
             return gather(spilled, () -> Objects.requireNonNull(spilled(key, header, 0)), fromHash, wanted);
         }
         if (sourceShows(key)) {
-            return overlay.source().gather(key, header, fromHash, wanted, toChange);
+            return gatherStored(key, header, fromHash, wanted, toChange);
         }
         // A node alone finds a few members without a scan, which may have to pass very many removed ones.
         return section.mayBlock() && (!overlay.isAlone() || overlay.bulk.isLong(wanted, 0))
                 ? gather(changed(key, header, fromHash), () -> changed(key, header, 0), fromHash, wanted)
                 : gatherChanged(key, header, fromHash, wanted);
+    }
+
+    /** A probe of a few elements, as for {@code EXISTS}, is not worth packing all of them. */
+    private List<byte[]> gatherStored(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        List<byte[]> names = wanted <= PROBED_MAX || wanted > PICKED_MAX
+                ? null
+                : PackedMembers.names(span -> overlay.source().packed(key, header, span), fromHash, wanted);
+        return names != null ? names : overlay.source().gather(key, header, fromHash, wanted, toChange);
     }
 
     private static List<byte[]> gather(
@@ -236,10 +258,12 @@ public final class CollectionView implements ElementTracker {
         int type = header.causal().type();
         Record before = storedHeader(key, type);
         // Each change may have removed one. Rounded up, so that a long transaction asks the replicas only a few times.
-        long enough = 2 * Long.highestOneBit((long) wanted + overlay.changes().count());
+        long enough = 2
+                * Long.highestOneBit(
+                        (long) wanted + overlay.changes().elementsOf(key, type).count());
         List<byte[]> stored = before.isEmpty()
                 ? List.of()
-                : overlay.source().gather(key, before, fromHash, Math.clamp(enough, 1, Integer.MAX_VALUE), true);
+                : gatherStored(key, before, fromHash, Math.clamp(enough, 1, Integer.MAX_VALUE), true);
         TreeSet<byte[]> found = new TreeSet<>(MemberOrder::compare);
         found.addAll(List.of(NameCursor.ofHeld(key, header, 0, nowMillis).names()));
         Key element = new Key();
@@ -282,47 +306,5 @@ public final class CollectionView implements ElementTracker {
 
     KeptHeader newKeptHeader() {
         return new KeptHeader(overlay, node.store);
-    }
-
-    /** {@link SortedElements} as the records of a collection, from a hash on. Confined to one thread. */
-    private static final class PackedMembers implements PausingCursor {
-        private final SortedElements elements;
-        private final Key collection;
-        private final int type;
-        private final long fromHash;
-        private final Key key = new Key();
-        private final Record record = new Record();
-
-        /** @param collection not to be changed before this is closed */
-        PackedMembers(SortedElements elements, Key collection, int type, long fromHash) {
-            this.elements = elements;
-            this.collection = collection;
-            this.type = type;
-            this.fromHash = fromHash;
-        }
-
-        @Override
-        public boolean next() {
-            if (!elements.next(fromHash)) {
-                return false;
-            }
-            MemberKeys.set(key, collection, type, elements.array(), elements.nameOffset(), elements.nameSize());
-            // Nobody looks at the version: a command that changes an element reads its record.
-            record.setValue(1, 1, 0, elements.array(), elements.valueOffset(), elements.valueSize());
-            return true;
-        }
-
-        @Override
-        public Key key() {
-            return key;
-        }
-
-        @Override
-        public Record record() {
-            return record;
-        }
-
-        @Override
-        public void close() {}
     }
 }

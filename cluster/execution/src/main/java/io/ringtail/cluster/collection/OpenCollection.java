@@ -11,7 +11,11 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ShownElements;
+import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToLongFunction;
@@ -209,7 +213,7 @@ public final class OpenCollection {
             boolean mayHaveEnded = held.outsideEndMillis() != 0 && held.outsideEndMillis() <= data.nowMillis();
             expected = mayHaveEnded || held.count() > 0 ? 0 : 1;
         }
-        try (PausingCursor cursor = scan(0)) {
+        try (PausingCursor cursor = elements.members(key, header, 0)) {
             while (expected > 0 && cursor.next()) {
                 expected--;
             }
@@ -310,14 +314,14 @@ public final class OpenCollection {
         }
     }
 
-    /** See {@link CollectionView#packed}. */
+    /** {@link CollectionView#sorted} of a large collection; null for a small one. */
     public @Nullable SortedElements packed() {
-        return hasOutside ? elements.packed(key, header) : null;
+        return hasOutside ? elements.sorted(key, header) : null;
     }
 
-    /** Scans the elements in the order of their hashes, from one on. */
-    public PausingCursor scan(long fromHash) {
-        return elements.members(key, header, fromHash);
+    /** Scans about so many elements in the order of their hashes, from one on. The scan may pause for good then. */
+    public PausingCursor scan(long fromHash, int count) {
+        return elements.members(key, header, new HashSpan(fromHash, count));
     }
 
     /**
@@ -330,6 +334,18 @@ public final class OpenCollection {
         return isThere
                 ? elements.gather(key, header, ThreadLocalRandom.current().nextLong(), wanted, toChange)
                 : List.of();
+    }
+
+    /** The names of a small collection's elements at some indexes. */
+    public List<byte[]> namesAt(BitSet indexes) {
+        List<byte[]> names = new ArrayList<>();
+        held.of(header, data.nowMillis());
+        for (int i = 0, end = indexes.length(); i < end && held.next(); i++) {
+            if (indexes.get(i)) {
+                names.add(Arrays.copyOfRange(held.nameArray(), held.nameOffset(), held.nameOffset() + held.nameSize()));
+            }
+        }
+        return names;
     }
 
     // ---- changes
@@ -418,7 +434,7 @@ public final class OpenCollection {
     /** All elements as the changes leave them; null if they take too much memory. */
     private @Nullable ElementChanges changed() {
         ElementChanges all = new ElementChanges().begin(type);
-        try (PausingCursor cursor = scan(0)) {
+        try (PausingCursor cursor = elements.members(key, header, 0)) {
             while (all.bytes() <= Pointer.MOVED_BYTES_MAX && cursor.next()) {
                 visit(
                         cursor,

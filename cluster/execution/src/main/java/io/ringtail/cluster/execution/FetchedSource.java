@@ -23,6 +23,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.Objects;
@@ -173,10 +174,10 @@ final class FetchedSource implements Source {
 
     /** This node's own elements, if it is their leader, or while other replicas confirm their stamp or their digest. */
     @Override
-    public @Nullable SortedElements packed(Key key, Record header) {
+    public @Nullable SortedElements packed(Key key, Record header, HashSpan span) {
         ClientState client = context.client();
         if (client.isLed()) {
-            SortedElements own = fetcher.isCurrent(client, key) ? ownElements(key, header) : null;
+            SortedElements own = fetcher.isCurrent(client, key) ? ownElements(key, header, span) : null;
             // A stray may have come while they were copied.
             return fetcher.isCurrent(client, key) ? own : null;
         }
@@ -186,7 +187,7 @@ final class FetchedSource implements Source {
                 || client.pending.mayLackWrite(key)) {
             return null;
         }
-        SortedElements own = ownElements(key, header);
+        SortedElements own = ownElements(key, header, span);
         if (own == null) {
             return null;
         }
@@ -198,13 +199,16 @@ final class FetchedSource implements Source {
         return own;
     }
 
-    /** A short wait for the packing costs less than a walk of the same elements at a quorum. */
-    private @Nullable SortedElements ownElements(Key key, Record header) {
+    /** A short wait for the packing costs less than a walk of all elements at a quorum. */
+    private @Nullable SortedElements ownElements(Key key, Record header, HashSpan span) {
         ClientState client = context.client();
-        SortedElements own = context.overlay.residents().packed(key, header, context.section.nowMillis());
+        SortedElements own = context.overlay.residents().packed(key, header, span, context.section.nowMillis());
         if (own == null
                 && client.suspension() == null
-                && context.overlay.residents().packSoon(key, Objects.requireNonNull(context.peers).loop()::offload)
+                && context.overlay
+                        .residents()
+                        .packSoon(key, Objects.requireNonNull(context.peers).loop()::offload)
+                && span.isOpen()
                 && client.findings().waitsForPacking(client.isLed() ? LED_PACKING_WAITS_MAX : PACKING_WAITS_MAX)) {
             throw Pause.BUSY.restart();
         }

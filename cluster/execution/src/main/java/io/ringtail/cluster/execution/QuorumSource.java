@@ -16,6 +16,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -93,9 +94,9 @@ final class QuorumSource implements Source {
     }
 
     @Override
-    public @Nullable SortedElements packed(Key key, Record header) {
+    public @Nullable SortedElements packed(Key key, Record header, HashSpan span) {
         return readSynced(
-                key, header, () -> context.overlay.residents().packed(key, header, context.section.nowMillis()));
+                key, header, () -> context.overlay.residents().packed(key, header, span, context.section.nowMillis()));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.ringtail.engine.record.DeltaRange;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -43,9 +44,9 @@ public final class StoreSource implements Source {
     }
 
     @Override
-    public @Nullable SortedElements packed(Key key, Record header) {
+    public @Nullable SortedElements packed(Key key, Record header, HashSpan span) {
         reader.checkWhole(key);
-        return reader.residents().packed(key, header, section.nowMillis());
+        return reader.residents().packed(key, header, span, section.nowMillis());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,8 +41,8 @@ public interface Source {
     /** Scans elements from a hash on, which is unsigned. Only where elements have records of their own. */
     PausingCursor members(Key key, Record header, long fromHash);
 
-    /** All elements at once, if they are at hand; else null. Only where elements have records of their own. */
-    default @Nullable SortedElements packed(Key key, Record header) {
+    /** The elements of a span, if they are at hand; else null. Only where elements have records of their own. */
+    default @Nullable SortedElements packed(Key key, Record header, HashSpan span) {
         return null;
     }
 

@@ -10,8 +10,8 @@ import io.ringtail.engine.resident.KeptElements.State;
 import io.ringtail.engine.tree.EntryBytes;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class ElementPacker {
 
     private static final long UNFIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** No element that is packed expires, so any time will do. */
+    /** Expired elements are packed too. Each reader leaves them out by its own clock. */
     private static final long ANY_TIME = 0;
 
     /** Elements while they are packed. */
@@ -41,6 +41,17 @@ final class ElementPacker {
         int count;
         long digest;
         boolean hasVersions;
+        long firstEndMillis = Long.MAX_VALUE;
+
+        SortedElements elements() {
+            return new SortedElements(
+                    bytes.array(),
+                    0,
+                    bytes.size(),
+                    count,
+                    hasVersions ? OptionalLong.of(digest) : OptionalLong.empty(),
+                    0);
+        }
 
         /** Adds an element if the header shows it. Returns false if the collection cannot be packed. */
         boolean add(Record header, Key member, Record element) {
@@ -57,6 +68,8 @@ final class ElementPacker {
             }
             count++;
             digest += versions;
+            firstEndMillis =
+                    element.expireAtMillis() == 0 ? firstEndMillis : Math.min(firstEndMillis, element.expireAtMillis());
             return bytes.size() <= BYTES_MAX;
         }
     }
@@ -66,7 +79,7 @@ final class ElementPacker {
     private final ArrayDeque<KeptElements> wanted = new ArrayDeque<>();
     private final ShownElements held = new ShownElements();
     private final Packing refreshed = new Packing();
-    private final List<Key> members = new ArrayList<>();
+    private final Key member = new Key();
     private final Record element = new Record();
     private byte[] before = {};
 
@@ -82,8 +95,8 @@ final class ElementPacker {
      */
     @Nullable
     KeptElements find(Key key, Record header, long nowMillis) {
-        long outside = held.of(header, nowMillis).outside();
-        if (outside > COUNT_MAX || held.outsideEndMillis() != 0 || held.next()) {
+        long outside = held.of(header, ANY_TIME).outside();
+        if (outside > COUNT_MAX || held.next()) {
             return null;
         }
         Resident found = residents.find(key);
@@ -93,7 +106,7 @@ final class ElementPacker {
             kept.isUsed = true;
             if (kept.state == State.PACKED && (kept.changed == null || refresh(kept, key, header))) {
                 if (Witnesses.ARE_ON) {
-                    witness(kept, key);
+                    witness(kept, key, nowMillis);
                 }
                 return kept;
             }
@@ -126,66 +139,64 @@ final class ElementPacker {
         return kept.state == State.PACKING;
     }
 
-    private void witness(KeptElements kept, Key key) {
-        if (scan(kept, key) instanceof Packing plain) {
+    /** Compaction may have dropped expired elements, so there is nothing to compare without the time. */
+    private void witness(KeptElements kept, Key key, long nowMillis) {
+        boolean isComparable = nowMillis != ANY_TIME || kept.firstEndMillis == Long.MAX_VALUE;
+        if (isComparable && scan(kept, key) instanceof Packing plain) {
             ResidentWitness.checkElements(
                     key,
-                    kept.copyTo(new byte[kept.size], 0),
-                    new SortedElements(plain.bytes.array(), 0, plain.bytes.size(), plain.count, kept.knownDigest()));
+                    kept.copy(HashSpan.ALL, nowMillis, new byte[kept.sizeOf(HashSpan.ALL)], 0),
+                    plain.elements().liveAt(nowMillis));
         }
     }
 
     /** Takes in the elements that were written. Returns false if that needs the disk, or if they do not fit. */
     private boolean refresh(KeptElements kept, Key key, Record header) {
-        before = before.length < kept.size ? new byte[kept.size] : before;
-        SortedElements old = kept.copyTo(before, 0);
-        refreshed.bytes.truncate();
-        refreshed.count = kept.count;
-        refreshed.digest = kept.digest;
-        refreshed.hasVersions = kept.hasVersions;
-        boolean hasOld = old.next();
-        int copiedTo = 0;
-        Key last = null;
-        for (Key member : changedMembers(kept, key)) {
-            if (last != null && last.isSame(member)) {
-                continue;
-            }
-            last = member;
-            while (hasOld && old.compareTo(member) < 0) {
-                hasOld = old.next();
-            }
-            refreshed.bytes.add(before, copiedTo, old.offset() - copiedTo);
-            if (hasOld && old.compareTo(member) == 0) {
-                refreshed.count--;
-                refreshed.digest -= kept.hasVersions ? old.versionsHash() : 0;
-                hasOld = old.next();
-            }
-            copiedTo = old.offset();
-            if (!host.tryRead(member, element, false) || !refreshed.add(header, member, element)) {
+        EntryBytes names = Objects.requireNonNull(kept.changed);
+        for (int at = 0; at < names.size(); ) {
+            int size = EntryBytes.intAt(names.array(), at);
+            MemberKeys.set(member, key, kept.type, names.array(), at + Integer.BYTES, size);
+            at += Integer.BYTES + size;
+            if (!refreshMember(kept, header)
+                    || kept.buckets().size() > BYTES_MAX
+                    || kept.buckets().isOutgrown()) {
                 return false;
             }
         }
-        refreshed.bytes.add(before, copiedTo, kept.size - copiedTo);
         kept.forgetChanged();
-        kept.pack(refreshed.bytes, refreshed.count, refreshed.digest);
-        return kept.size <= BYTES_MAX;
+        residents.grown();
+        return true;
     }
 
-    /** In the order of their keys. */
-    private List<Key> changedMembers(KeptElements kept, Key key) {
-        int count = 0;
-        EntryBytes names = kept.changed;
-        for (int at = 0; names != null && at < names.size(); count++) {
-            if (count == members.size()) {
-                members.add(new Key());
-            }
-            int size = EntryBytes.intAt(names.array(), at);
-            MemberKeys.set(members.get(count), key, kept.type, names.array(), at + Integer.BYTES, size);
-            at += Integer.BYTES + size;
+    private boolean refreshMember(KeptElements kept, Record header) {
+        ElementBuckets buckets = kept.buckets();
+        int bucket = buckets.bucketOf(MemberKeys.hash(member));
+        int size = buckets.size(bucket, bucket + 1);
+        before = before.length < size ? new byte[2 * size] : before;
+        SortedElements old = buckets.copy(bucket, bucket + 1, before, 0, kept.knownDigest());
+        refreshed.bytes.truncate();
+        refreshed.count = old.count();
+        refreshed.digest = kept.digest;
+        refreshed.firstEndMillis = kept.firstEndMillis;
+        refreshed.hasVersions = kept.hasVersions;
+        boolean hasOld = old.next(MemberKeys.hash(member));
+        while (hasOld && old.compareTo(member) < 0) {
+            hasOld = old.next();
         }
-        List<Key> changed = members.subList(0, count);
-        changed.sort((a, b) -> Key.compare(a.bytes(), 0, a.size(), b.bytes(), 0, b.size()));
-        return changed;
+        refreshed.bytes.add(before, 0, old.offset());
+        if (hasOld && old.compareTo(member) == 0) {
+            refreshed.count--;
+            refreshed.digest -= kept.hasVersions ? old.versionsHash() : 0;
+            boolean ignored = old.next();
+        }
+        if (!host.tryRead(member, element, false) || !refreshed.add(header, member, element)) {
+            return false;
+        }
+        refreshed.bytes.add(before, old.offset(), size - old.offset());
+        buckets.write(bucket, refreshed.bytes.array(), 0, refreshed.bytes.size(), refreshed.count);
+        kept.digest = refreshed.digest;
+        kept.firstEndMillis = refreshed.firstEndMillis;
+        return true;
     }
 
     /** Packs the collection that has been wanted longest. Takes the lock. Returns false if there is none. */
@@ -235,7 +246,9 @@ final class ElementPacker {
             kept.state = State.UNFIT;
             kept.sinceNanos = host.nanos();
             if (residents.find(key) == kept && packing != null) {
-                kept.pack(packing.bytes, packing.count, packing.digest);
+                kept.digest = packing.digest;
+                kept.firstEndMillis = packing.firstEndMillis;
+                kept.pack(packing.elements(), packing.bytes.size());
             }
         } finally {
             residents.unlock();

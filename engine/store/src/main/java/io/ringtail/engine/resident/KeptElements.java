@@ -1,15 +1,15 @@
 package io.ringtail.engine.resident;
 
-import io.ringtail.engine.io.BlockPool;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.tree.EntryBytes;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link SortedElements} of a set or a hash whose elements have records of their own, in a block. The records stay
+ * The {@link SortedElements} of a set or a hash whose elements have records of their own. The records stay
  * the truth. A write only notes the element's name here, and the next scan reads those records again. So this is right
  * whoever writes, in whatever order. Guarded by the store's write lock.
  */
@@ -22,7 +22,7 @@ final class KeptElements extends Resident {
         PACKING,
         PACKED,
 
-        /** It is too large, or has elements that expire. This only remembers that for a while. */
+        /** It is too large, or has an element that cannot be packed. This only remembers that for a while. */
         UNFIT
     }
 
@@ -38,9 +38,12 @@ final class KeptElements extends Resident {
 
     State state = State.WANTED;
     long sinceNanos;
-    int size;
-    int count;
+
+    /** Of expired elements too, so that it does not depend on the time. */
     long digest;
+
+    /** No element expires earlier. */
+    long firstEndMillis;
 
     /** The names that were written since it was packed, each behind its size. */
     @Nullable
@@ -48,7 +51,7 @@ final class KeptElements extends Resident {
 
     private final ResidentStripe residents;
     private final long generation;
-    private long block;
+    private @Nullable ElementBuckets buckets;
 
     KeptElements(Key key, Record header, ResidentStripe residents) {
         super(key);
@@ -89,26 +92,26 @@ final class KeptElements extends Resident {
         return generation != residents.generation();
     }
 
-    void pack(EntryBytes elements, int newCount, long newDigest) {
-        BlockPool blocks = residents.memory.blocks;
-        if (block == 0 || BlockPool.capacityFor(size) != BlockPool.capacityFor(elements.size())) {
-            long old = block;
-            block = blocks.allocate(elements.size());
-            if (old != 0) {
-                blocks.free(old);
-            }
-        }
-        blocks.region(block).write(BlockPool.offset(block), elements.array(), 0, elements.size());
-        size = elements.size();
-        count = newCount;
-        digest = newDigest;
+    void pack(SortedElements all, int size) {
+        buckets = new ElementBuckets(residents.memory.blocks, size);
+        buckets.fill(all);
         state = State.PACKED;
         residents.grown();
     }
 
-    SortedElements copyTo(byte[] array, int offset) {
-        residents.memory.blocks.region(block).read(BlockPool.offset(block), array, offset, size);
-        return new SortedElements(array, offset, size, count, knownDigest());
+    ElementBuckets buckets() {
+        return Objects.requireNonNull(buckets);
+    }
+
+    /** The bytes that {@link #copy} needs. */
+    int sizeOf(HashSpan span) {
+        return buckets().size(buckets().bucketOf(span.fromHash()), buckets().endOf(span));
+    }
+
+    SortedElements copy(HashSpan span, long nowMillis, byte[] array, int offset) {
+        SortedElements all = buckets()
+                .copy(buckets().bucketOf(span.fromHash()), buckets().endOf(span), array, offset, knownDigest());
+        return firstEndMillis <= nowMillis ? all.liveAt(nowMillis) : all;
     }
 
     OptionalLong knownDigest() {
@@ -118,9 +121,9 @@ final class KeptElements extends Resident {
     @Override
     void free() {
         forgetChanged();
-        if (block != 0) {
-            residents.memory.blocks.free(block);
-            block = 0;
+        if (buckets != null) {
+            buckets.free();
+            buckets = null;
         }
     }
 }

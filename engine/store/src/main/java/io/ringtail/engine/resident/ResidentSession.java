@@ -115,16 +115,17 @@ public final class ResidentSession implements ResidentCursor.Meter {
     }
 
     /**
-     * A copy of the elements of a set or a hash, valid until {@link #end}. Returns null if they are not packed yet.
+     * A copy of the elements of a set or a hash, valid until {@link #end}. Returns null if they are not packed yet,
+     * or if the command has read too much for an event loop.
      *
      * @param header live at that moment, and with elements that have records of their own
      */
-    public @Nullable SortedElements packed(Key of, Record header, long nowMillis) {
+    public @Nullable SortedElements packed(Key of, Record header, HashSpan span, long nowMillis) {
         ResidentStripe residents = all.of(of);
-        SortedElements found = copyOf(of, header, nowMillis);
-        if (found == null && patience.mayWait() && !residents.isInSection()) {
+        SortedElements found = copyOf(of, header, span, nowMillis);
+        if (found == null && span.isOpen() && patience.mayWait() && !residents.isInSection()) {
             residents.packer.pack(of);
-            found = copyOf(of, header, nowMillis);
+            found = copyOf(of, header, span, nowMillis);
         }
         return found;
     }
@@ -144,22 +145,24 @@ public final class ResidentSession implements ResidentCursor.Meter {
         }
     }
 
-    private @Nullable SortedElements copyOf(Key of, Record header, long nowMillis) {
+    private @Nullable SortedElements copyOf(Key of, Record header, HashSpan span, long nowMillis) {
         ResidentStripe residents = all.of(of);
         residents.lock();
         try {
             KeptElements kept = residents.packer.find(of, header, nowMillis);
-            if (kept == null) {
+            int size = kept == null ? 0 : kept.sizeOf(span);
+            // A write of a cluster cannot go to a worker, so the caller finds its own way.
+            if (kept == null || (spentBytes + size > SPENT_BYTES_MAX && !patience.mayWait())) {
                 return null;
             }
-            spends(kept.size);
-            if (kept.size > copies.length - copiedBytes) {
+            spentBytes += size;
+            if (size > copies.length - copiedBytes) {
                 // Earlier copies keep the old array.
-                copies = new byte[Math.max(kept.size, Math.min(2 * copies.length + kept.size, SPENT_BYTES_MAX))];
+                copies = new byte[Math.max(size, Math.min(2 * copies.length + size, SPENT_BYTES_MAX))];
                 copiedBytes = 0;
             }
-            copiedBytes += kept.size;
-            return kept.copyTo(copies, copiedBytes - kept.size);
+            copiedBytes += size;
+            return kept.copy(span, nowMillis, copies, copiedBytes - size);
         } finally {
             residents.unlock();
         }

@@ -73,9 +73,10 @@ final class ResidentWitness {
                         + " stored ones");
     }
 
-    private static List<ByteBuffer> namesAndValues(SortedElements elements) {
-        List<ByteBuffer> all = new ArrayList<>();
+    private static List<Object> namesAndValues(SortedElements elements) {
+        List<Object> all = new ArrayList<>();
         while (elements.next()) {
+            all.add(elements.endMillis());
             all.add(ByteBuffer.wrap(
                     elements.array(), elements.nameOffset(), elements.nameSize() + elements.valueSize()));
         }

@@ -3,6 +3,7 @@ package io.ringtail.server.command;
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.protocol.Request;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -23,7 +24,9 @@ public final class RandomElements {
 
     /** The names of random elements, each once: as many as wanted, or all. */
     public static List<byte[]> choose(OpenCollection collection, long wanted, boolean toChange) {
-        List<byte[]> near = new ArrayList<>(collection.some(candidates(wanted), toChange));
+        List<byte[]> near = collection.isLarge()
+                ? new ArrayList<>(collection.some(candidates(wanted), toChange))
+                : collection.namesAt(indexes(wanted, (int) collection.size()));
         int count = (int) Math.min(wanted, near.size());
         ThreadLocalRandom random = ThreadLocalRandom.current();
         for (int i = 0; i < count; i++) {
@@ -32,6 +35,16 @@ public final class RandomElements {
             near.set(i, chosen);
         }
         return near.subList(0, count);
+    }
+
+    /** Different indexes below a size, by Floyd's sampling: all subsets are equally likely. */
+    private static BitSet indexes(long wanted, int size) {
+        BitSet indexes = new BitSet(size);
+        for (int last = (int) Math.max(0, size - wanted); last < size; last++) {
+            int index = ThreadLocalRandom.current().nextInt(last + 1);
+            indexes.set(indexes.get(index) ? last : index);
+        }
+        return indexes;
     }
 
     /** @param what names the elements in the error */

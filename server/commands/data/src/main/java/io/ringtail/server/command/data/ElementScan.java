@@ -60,7 +60,7 @@ final class ElementScan {
             collection.forEach(this::take);
             return 0;
         }
-        PausingCursor cursor = collection.scan(fromHash);
+        PausingCursor cursor = collection.scan(fromHash, options.count());
         return ScanCommands.walk(cursor, fromHash, options.count(), batch, MemberKeys::hash, at -> take(cursor, at));
     }
 

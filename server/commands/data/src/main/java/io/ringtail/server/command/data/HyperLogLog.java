@@ -240,11 +240,33 @@ final class HyperLogLog {
 
     // ---- the estimate
 
+    /** Counts the runs of the sparse form as they are, and three bytes of the dense form at a time. */
+    long estimate() {
+        int[] ofValue = new int[MASK + 1];
+        if (!isDense()) {
+            eachRun((_, count, value) -> ofValue[value] += count);
+            return estimate(ofValue);
+        }
+        for (int at = HEADER_SIZE; at < DENSE_SIZE; at += 3) {
+            int four = (bytes[at] & 0xFF) | (bytes[at + 1] & 0xFF) << 8 | bytes[at + 2] << 16;
+            ofValue[four & MASK]++;
+            ofValue[four >> BITS & MASK]++;
+            ofValue[four >> 2 * BITS & MASK]++;
+            ofValue[four >> 3 * BITS & MASK]++;
+        }
+        return estimate(ofValue);
+    }
+
     static long estimate(byte[] registers) {
         int[] ofValue = new int[MASK + 1];
         for (byte value : registers) {
             ofValue[value]++;
         }
+        return estimate(ofValue);
+    }
+
+    /** @param ofValue how many registers have each value */
+    private static long estimate(int[] ofValue) {
         double sum = REGISTERS * tau(1 - (double) ofValue[RANK_BITS + 1] / REGISTERS);
         for (int value = RANK_BITS; value > 0; value--) {
             sum = (sum + ofValue[value]) / 2;
@@ -257,7 +279,7 @@ final class HyperLogLog {
     private static double sigma(double x) {
         double sum = x;
         double power = x;
-        for (int k = 1; k <= Long.SIZE; k++) {
+        for (int k = 1; k <= Long.SIZE && power != 0; k++) {
             power *= power;
             sum += Math.scalb(power, k - 1);
         }
@@ -268,7 +290,7 @@ final class HyperLogLog {
     private static double tau(double x) {
         double sum = 1 - x;
         double root = x;
-        for (int k = 1; k <= Long.SIZE; k++) {
+        for (int k = 1; k <= Long.SIZE && root != 1; k++) {
             root = Math.sqrt(root);
             sum -= Math.scalb((1 - root) * (1 - root), -k);
         }

@@ -93,6 +93,10 @@ final class HyperLogLogCommands {
     }
 
     private static void pfcount(Call call) {
+        if (call.count() == 2) {
+            call.reply().integer(read(call, 1).estimate());
+            return;
+        }
         byte[] registers = new byte[HyperLogLog.REGISTERS];
         boolean ignored = unite(call, registers);
         call.reply().integer(HyperLogLog.estimate(registers));

@@ -28,7 +28,7 @@ abstract sealed class MemberStream implements AutoCloseable {
 
     /** @param header of a set; neither it nor the key may change before the stream is closed */
     static MemberStream of(CollectionView elements, Key key, Record header) {
-        SortedElements packed = elements.packed(key, header);
+        SortedElements packed = elements.sorted(key, header);
         return packed != null ? new Packed(packed) : new Walked(elements, key, header, 0);
     }
 
@@ -66,7 +66,7 @@ abstract sealed class MemberStream implements AutoCloseable {
     @Override
     public void close() {}
 
-    private static final class Packed extends MemberStream {
+    static final class Packed extends MemberStream {
         private final SortedElements members;
 
         Packed(SortedElements members) {

@@ -150,9 +150,15 @@ final class SetWalkCommands {
                 streams[i] = MemberStream.NONE;
                 continue;
             }
-            List<byte[]> members = call.elements().gather(keys[i], headers[i], 0, Integer.MAX_VALUE, false);
+            if (call.elements().sorted(keys[i], headers[i]) instanceof SortedElements sorted) {
+                bytes += sorted.size();
+                streams[i] = new MemberStream.Packed(sorted);
+            } else {
+                List<byte[]> members = call.elements().gather(keys[i], headers[i], 0, Integer.MAX_VALUE, false);
             for (byte[] member : members) {
                 bytes += MEMBER_OVERHEAD + member.length;
+            }
+                streams[i] = new MemberStream.Gathered(members);
             }
             if (bytes > BulkWrites.LONG_BYTES) {
                 call.data().bulk().takeLong();
@@ -161,7 +167,6 @@ final class SetWalkCommands {
                 throw new CommandFailure("ERR the sets are too large for this command: their members are more than "
                         + MAX_GATHERED_BYTES + " bytes");
             }
-            streams[i] = new MemberStream.Gathered(members);
         }
         return streams;
     }
