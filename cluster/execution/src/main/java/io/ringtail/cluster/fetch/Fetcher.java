@@ -167,11 +167,24 @@ public final class Fetcher {
             // No replica shows a write that is on its way to its leader. An unconfirmed read may be repeated later,
             // and would then show newer data than the read that follows it.
             boolean isBusy = client.pending.hasWrite(keys[i]) || client.pending.hasRead(keys[i]);
-            if (!isBusy && client.fetched.find(keys[i]) == null) {
+            if (!isBusy && client.fetched.find(keys[i]) == null && !(waitsForOwn && isReadHere(client, keys[i]))) {
                 client.fetched.add(keys[i]).fetchedAhead();
             }
         }
         boolean ignored = fetches.ask(client);
+    }
+
+    /**
+     * Whether a later read will probably show this node's own record. A read that has one fetched record has to fetch
+     * its others too, and fetches ahead again. So one doubt would send all later reads of a pipeline to a quorum.
+     */
+    private boolean isReadHere(ClientState client, Key key) {
+        Shards shards = local.shards();
+        return client.reply.mayBeShown()
+                && shards.isPlain(key, client.fetchLevel(), false)
+                && shards.stamps.of(key) instanceof SlotStamp stamp
+                && stamp.readableCount() != SlotStamp.NOT_IN_SYNC
+                && readInSync(key, probe, ValuePart.NONE);
     }
 
     /** Brings what the last run of a placed command has missed; whether there is nothing to wait for. */

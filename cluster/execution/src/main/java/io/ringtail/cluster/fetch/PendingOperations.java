@@ -4,7 +4,9 @@ import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +76,19 @@ public final class PendingOperations {
     public boolean hasWritesOfEarlierTurns() {
         dropSettled();
         return !earlier.isEmpty();
+    }
+
+    public EarlierOperations soFar() {
+        forgetSettled();
+        return new EarlierOperations(joined(earlier, group), joined(shown, reads));
+    }
+
+    private static <T> List<T> joined(ArrayDeque<T> ofEarlierTurns, @Nullable T ofTurn) {
+        List<T> all = new ArrayList<>(ofEarlierTurns);
+        if (ofTurn != null) {
+            all.add(ofTurn);
+        }
+        return all;
     }
 
     public boolean isEmpty() {

@@ -1,6 +1,7 @@
 package io.ringtail.server.job;
 
 import io.ringtail.cluster.route.Places;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memberId the slot's owner; {@link Places#SELF} for this node, {@link Places#NOBODY} during an election
  * @param copies how many nodes have the job's writes when another member answers
- * @param isWide whether the job may touch other slots too
+ * @param otherSlots that the job touches too; null if it may touch any
  */
-public record Destination(long memberId, int slot, boolean isLed, int copies, boolean isWide, Way way) {
+public record Destination(
+        long memberId,
+        int slot,
+        boolean isLed,
+        int copies,
+        @Nullable List<Integer> otherSlots,
+        Way way) {
     /** How the member runs the job. */
     public enum Way {
         IN_GROUP,
@@ -18,6 +25,10 @@ public record Destination(long memberId, int slot, boolean isLed, int copies, bo
         AS_READ,
         /** The same for a brief read, which may also follow its client's writes into their group. */
         EITHER
+    }
+
+    public boolean touchesOtherSlots() {
+        return otherSlots == null || !otherSlots.isEmpty();
     }
 
     /** The way of a batch when this job has joined it; null if the job needs another batch. */

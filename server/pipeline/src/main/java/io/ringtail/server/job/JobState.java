@@ -1,5 +1,6 @@
 package io.ringtail.server.job;
 
+import io.ringtail.cluster.fetch.EarlierOperations;
 import io.ringtail.server.session.Parts;
 
 /**
@@ -40,8 +41,12 @@ public sealed interface JobState {
         FOR_WORKER
     }
 
-    /** It has to leave its pipeline for a queue. */
-    record ForOwner(Destination destination) implements JobState {}
+    /**
+     * It has to leave its pipeline for a queue.
+     *
+     * @param awaited what has to end before it is sent there
+     */
+    record ForOwner(Destination destination, EarlierOperations awaited) implements JobState {}
 
     /** Its parts run in its place. */
     record InParts(Parts parts) implements JobState {}

@@ -2,6 +2,7 @@ package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.EarlierOperations;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.JobFindings;
 import io.ringtail.cluster.fetch.JobFindings.Finding;
@@ -139,7 +140,7 @@ final class JobPlacement {
         if (!job.client().hasFetched()
                 && routes.seemsForeign(job)
                 && routes.route(job, job.client(), false) instanceof Route.AtOwner replica) {
-            return overtakesPending(job) ? Wait.BEHIND : leaveFor(job, replica);
+            return leaveFor(job, replica);
         }
         return JobState.READY;
     }
@@ -162,7 +163,10 @@ final class JobPlacement {
         }
         // It must not change what an earlier read has shown and may have to show again.
         boolean overtakesRead = pending.hasReads() && (plan.keysOf(job).isEmpty() || plan.any(pending::hasRead));
-        return overtakesRead ? Wait.BEHIND : JobState.READY;
+        if (!overtakesRead) {
+            return JobState.READY;
+        }
+        return plan.isEmpty() || command.has(CommandFlag.OVERWRITES) ? Wait.BEHIND : place(job, followers);
     }
 
     /** A read keeps writers out as a write does: under its locks. */
@@ -242,7 +246,8 @@ final class JobPlacement {
             job.findings().note(Finding.NEEDS_REPLICA);
         }
         Route route = routes.route(job, client, isQueued);
-        if (overtakesPending(job)) {
+        boolean waitsInLane = !isQueued && route instanceof Route.AtOwner;
+        if (!waitsInLane && overtakesPending(job)) {
             return Wait.BEHIND;
         }
         return switch (route) {
@@ -267,7 +272,7 @@ final class JobPlacement {
                 && (Plan.clears(job) || plan.any(key -> pending.hasWrite(key) || pending.hasRead(key)));
     }
 
-    /** Finds a job's destination, unless reads or writes of its pipeline have to end first. */
+    /** Finds a job's destination. It waits in its lane for what its pipeline has read and written of its keys. */
     private JobState leaveFor(Job job, Route route) {
         PendingOperations pending = job.client().pending;
         Destination destination = routes.destination(job, job.client(), route);
@@ -281,12 +286,12 @@ final class JobPlacement {
         if (destination.isLed() && destination.way() == Destination.Way.IN_GROUP) {
             execution.owners().countOwnCommand(destination.slot());
         }
-        if (destination.isWide()) {
+        if (destination.touchesOtherSlots()) {
             execution.fetcher().release(job.client());
         } else {
             job.client().fetched.skipSlot(destination.slot());
         }
-        return new ForOwner(destination);
+        return new ForOwner(destination, overtakesPending(job) ? pending.soFar() : EarlierOperations.NONE);
     }
 
     /** See {@link io.ringtail.server.job.JobExecutor#queueAt}. */
@@ -299,7 +304,7 @@ final class JobPlacement {
             Route route = routes.routeToQueue(job, client, true);
             boolean isThere =
                     route instanceof Route.AtOwner owner && owner.slot() == slot && (owner.isLed() || !needsLeader);
-            JobState state = isThere && !overtakesPending(job) ? leaveFor(job, route) : Wait.BEHIND;
+            JobState state = isThere ? leaveFor(job, route) : Wait.BEHIND;
             if (state instanceof ForOwner) {
                 job.findings().note(Finding.NEEDS_LOCKS);
             }

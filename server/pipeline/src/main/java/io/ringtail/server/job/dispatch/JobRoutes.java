@@ -25,6 +25,7 @@ import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.session.Tracker;
 import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ final class JobRoutes {
 
     /** Arguments of a request that another node takes. */
     private static final int FORWARDED_MAX = 1 << 20;
+
+    /** A job with more keys would tie most later jobs to its lane anyway. */
+    private static final int ORDERED_KEYS_MAX = 16;
 
     private static final Set<String> UNORDERED = Set.of("multi", "discard", "unwatch", "ping", "echo", "select");
 
@@ -82,7 +86,7 @@ final class JobRoutes {
         Route route = Router.route(plan, traits, execution.owners().placesOf(client));
         // Only a leader reads packed elements under a lock.
         boolean walksBetterHere = job.isBriefRead()
-                && job.command().has(CommandFlag.LISTS)
+                && (job.command().has(CommandFlag.LISTS) || job.command().has(CommandFlag.PICKS))
                 && route instanceof Route.AtOwner owner
                 && !(owner.isLed() && execution.owners().readers.givesUpLongWalks(owner.memberId()));
         return walksBetterHere ? Route.QUORUM_READ : route;
@@ -196,19 +200,36 @@ final class JobRoutes {
     /** The queue for the route that was just found; null if the route leads to none. */
     @Nullable
     Destination destination(Job job, ClientState client, Route route) {
-        boolean isWide = !Router.haveOneSlot(plan) || reachesEverything(job);
+
         return switch (route) {
             case Route.AtOwner(long memberId, int keyIndex, int slot, boolean isLed) -> {
                 Way way = wayOf(job, client);
                 int copies = memberId == Places.SELF || way == Way.AS_READ
                         ? 0
                         : execution.owners().copiesOf(client, plan.get(keyIndex));
-                yield new Destination(memberId, slot, isLed, copies, isWide, way);
+                yield new Destination(memberId, slot, isLed, copies, slotsBeside(slot, job), way);
             }
             case Route.NoLeader _ ->
-                new Destination(Places.NOBODY, plan.getFirst().slot(), true, 0, isWide, Way.IN_GROUP);
+                new Destination(
+                        Places.NOBODY,
+                        plan.getFirst().slot(),
+                        true,
+                        0,
+                        slotsBeside(plan.getFirst().slot(), job),
+                        Way.IN_GROUP);
             case Route.QuorumRead _, Route.UnderLocks _, Route.InParts _ -> null;
         };
+    }
+
+    /** See {@link Destination#otherSlots}. */
+    private @Nullable List<Integer> slotsBeside(int slot, Job job) {
+        boolean hasOne = Router.haveOneSlot(plan);
+        if (reachesEverything(job) || plan.isEmpty() || (!hasOne && plan.size() > ORDERED_KEYS_MAX)) {
+            return null;
+        }
+        return hasOne
+                ? List.of()
+                : plan.stream().map(Key::slot).filter(each -> each != slot).toList();
     }
 
     private Way wayOf(Job job, ClientState client) {
@@ -281,7 +302,6 @@ final class JobRoutes {
     static boolean isBriefRead(Command command) {
         return command.usesNamedKeysOnly()
                 && Plan.hasOneKey(command)
-                && (!command.has(CommandFlag.WALKS) || command.has(CommandFlag.LISTS))
-                && !command.has(CommandFlag.PICKS);
+                && (!command.has(CommandFlag.WALKS) || command.has(CommandFlag.LISTS));
     }
 }

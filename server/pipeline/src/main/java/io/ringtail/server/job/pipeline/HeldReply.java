@@ -98,6 +98,10 @@ final class HeldReply implements HeldTurn.Waiter {
     @Override
     public void refuseHeld(String error) {
         refusal = error;
+        if (shown != null) {
+            // Its reads will not be repeated, and the job of a gap may be waiting for that.
+            shown.group().repeated();
+        }
         durable();
     }
 

@@ -2,6 +2,7 @@ package io.ringtail.server.job.pipeline;
 
 import io.netty.util.collection.IntObjectHashMap;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.EarlierOperations;
 import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
@@ -20,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The jobs that have left one pipeline and are not answered, and the pipeline's rule of order: a job waits for earlier
- * jobs only where they may touch the same slot, and it rather queues behind them at that slot's owner. Confined to the
- * event loop.
+ * jobs only where they may touch the same slot, and it rather queues behind them in their <i>lane</i>.
+ *
+ * <p>Invariant: all jobs that name a slot are in one lane. Confined to the event loop.
  */
 final class Lanes {
 
@@ -57,16 +59,19 @@ final class Lanes {
         boolean takesReplies();
     }
 
+    final DeferredLanes deferred;
+
     private final JobLoop loop;
     private final ClientState client;
     private final Listener listener;
     private final ReadWindow window;
     private IntObjectHashMap<Lane> bySlot = new IntObjectHashMap<>(2);
 
+    private int laneCount;
     private int jobCount;
     /** Of lanes that a forwarded read has opened. */
     private int readLaneCount;
-    /** Of jobs that may touch other slots than that of their lane. */
+    /** Of jobs that may touch any slot. */
     private int wideCount;
 
     private long bytes;
@@ -76,6 +81,13 @@ final class Lanes {
         this.client = client;
         this.listener = listener;
         window = new ReadWindow(loop.turns());
+        deferred = new DeferredLanes(loop.turns());
+    }
+
+    /** Reads or writes that the pipeline has made by itself have ended. */
+    void heldChanged() {
+        deferred.look();
+        listener.lanesChanged();
     }
 
     boolean isEmpty() {
@@ -107,35 +119,43 @@ final class Lanes {
         if (job.slotCount() == 0 || jobCount >= JOBS_MAX || bytes >= BYTES_MAX || readLaneCount >= READ_LANES_MAX) {
             return Order.WAIT;
         }
-        boolean hasLane = bySlot.containsKey(job.slot(0));
-        Order behindLane = hasLane && job.mayQueue() ? Order.QUEUE : Order.WAIT;
-        if (job.reach() == Footprint.Reach.EVERYTHING || wideCount > 0) {
-            return bySlot.size() == 1 ? behindLane : Order.WAIT;
-        }
-        for (int i = 1; i < job.slotCount(); i++) {
-            if (job.slot(i) != job.slot(0) && bySlot.containsKey(job.slot(i))) {
+        Lane ahead = null;
+        for (int i = 0; i < job.slotCount(); i++) {
+            Lane its = bySlot.get(job.slot(i));
+            if (its != null && ahead != null && its != ahead) {
                 return Order.WAIT;
             }
+            ahead = its == null ? ahead : its;
         }
-        return hasLane ? behindLane : Order.RUN;
+        Order behindLane = job.mayQueue() && bySlot.containsKey(job.slot(0)) ? Order.QUEUE : Order.WAIT;
+        if (job.reach() == Footprint.Reach.EVERYTHING || wideCount > 0) {
+            return laneCount == 1 ? behindLane : Order.WAIT;
+        }
+        return ahead == null ? Order.RUN : behindLane;
     }
 
-    void add(Job job, Destination to) {
+    void add(Job job, Destination to, EarlierOperations awaited) {
         Lane lane = bySlot.get(to.slot());
         if (lane == null) {
             lane = new Lane(to.slot(), to.way() != Way.IN_GROUP);
             readLaneCount += lane.isOfRead ? 1 : 0;
             bySlot.put(to.slot(), lane);
+            laneCount++;
             loop.owners().laneOpened(to.slot());
         }
         jobCount++;
-        wideCount += to.isWide() ? 1 : 0;
+        if (to.otherSlots() instanceof List<Integer> others) {
+            lane.claim(others);
+        } else {
+            wideCount++;
+        }
         bytes += job.bytes();
-        lane.add(job, to);
+        lane.add(job, to, awaited);
     }
 
     private static final class Entry {
         final Job job;
+        final EarlierOperations awaited;
         final boolean isWide;
         final boolean isForeignRead;
         final int number;
@@ -143,16 +163,18 @@ final class Lanes {
         @Nullable
         Destination routed;
 
-        Entry(Job job, Destination to, int number) {
+        Entry(Job job, Destination to, EarlierOperations awaited, int number) {
+            this.awaited = awaited;
             this.isForeignRead = to.way() != Way.IN_GROUP;
             this.number = number;
             this.job = job;
-            this.isWide = to.isWide();
+            this.isWide = to.otherSlots() == null;
         }
     }
 
     /**
-     * The jobs of one pipeline for one slot, from when they leave the pipeline until they are answered.
+     * The jobs of one pipeline for one slot, from when they leave the pipeline until they are answered. A job of
+     * several slots makes it the lane of them all.
      *
      * <p>Invariant: at most one batch is under way, and it has the first jobs of the lane. So jobs that an owner hands
      * back are sent again before any later job, and no job overtakes another.
@@ -163,6 +185,8 @@ final class Lanes {
         final boolean isOfRead;
         private final ArrayDeque<Entry> entries = new ArrayDeque<>(2);
         private final Runnable send = this::send;
+        private @Nullable List<Integer> otherSlots;
+
         /** Whether the jobs go at the end of this turn, so that their routes are fresh. */
         private boolean isGathering;
         /** Until when the jobs wait for an owner that takes them; 0 before they have had to. */
@@ -173,12 +197,21 @@ final class Lanes {
             this.slot = slot;
         }
 
-        void add(Job job, Destination to) {
+        void claim(List<Integer> slots) {
+            for (int i = 0; i < slots.size(); i++) {
+                if (bySlot.putIfAbsent(slots.get(i), this) == null) {
+                    otherSlots = otherSlots == null ? new ArrayList<>(2) : otherSlots;
+                    otherSlots.add(slots.get(i));
+                }
+            }
+        }
+
+        void add(Job job, Destination to, EarlierOperations awaited) {
             if (entries.isEmpty()) {
                 isGathering = true;
                 loop.turns().beforeTurnEnds(send);
             }
-            Entry entry = new Entry(job, to, window.add(job));
+            Entry entry = new Entry(job, to, awaited, window.add(job));
             entry.routed = isGathering ? to : null;
             entries.add(entry);
         }
@@ -206,6 +239,9 @@ final class Lanes {
                 first.answerNothing();
                 answerFirst();
                 goOn();
+            } else if (!deferred.haveEnded(entries.element().awaited)) {
+                entries.forEach(entry -> entry.routed = null);
+                deferred.await(entries.element().awaited, send);
             } else if (!listener.takesReplies()) {
                 sendLater();
             } else if (entries.element().isForeignRead && !window.admits(entries.element().number)) {
@@ -237,7 +273,7 @@ final class Lanes {
             boolean takesMore = true;
             Way way = to.way();
             for (Entry entry : entries) {
-                takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX;
+                takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX && deferred.haveEnded(entry.awaited);
                 if (takesMore && !jobs.isEmpty()) {
                     Destination its = destination(entry);
                     Way shared = its == null ? null : its.wayInBatch(to, way);
@@ -350,6 +386,10 @@ final class Lanes {
         private void goOn() {
             if (entries.isEmpty()) {
                 bySlot.remove(slot);
+                if (otherSlots != null) {
+                    otherSlots.forEach(bySlot::remove);
+                }
+                laneCount--;
                 readLaneCount -= isOfRead ? 1 : 0;
                 loop.owners().laneClosed(slot);
             } else {

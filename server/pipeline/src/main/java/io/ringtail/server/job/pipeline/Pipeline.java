@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
-import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobExecutor;
@@ -67,9 +66,8 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         this.client = client;
         this.memory = memory;
         writer = new ReplyWriter(memory);
-        replies = new ClientReplies(loop.delegates(), session, client, writer, this::lanesChanged);
-
         lanes = new Lanes(loop, client, this);
+        replies = new ClientReplies(loop.delegates(), session, client, writer, lanes::heldChanged);
     }
 
     /** Has large replies written into the buffers of a socket's pool. {@link #close} gives them back. */
@@ -172,7 +170,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             client.letGo();
         }
         switch (job.state()) {
-            case ForOwner(Destination to) -> leave(job, to);
+            case ForOwner leaving -> leave(job, leaving);
             case Wait.BEHIND -> lookBehindSoon();
             case Wait.IN_LINE -> LineWait.begin(turns, job, () -> runAgainIf(Wait.IN_LINE));
             case Wait.POSTPONED -> postpone(job);
@@ -203,12 +201,12 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
 
     // ---- jobs that leave
 
-    private void leave(Job job, Destination to) {
+    private void leave(Job job, ForOwner leaving) {
         job.endTransaction();
         boolean staysHead = executor.holdsUpPipeline(job);
         job.leavePipeline();
         replies.addGap(job);
-        lanes.add(job, to);
+        lanes.add(job, leaving.destination(), leaving.awaited());
         head = staysHead ? job : null;
         client.runsNothing();
     }
@@ -476,6 +474,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             blocked.leave();
         }
         replies.drop();
+        lanes.deferred.ignoreReads();
         if (state() != Stage.ON_WORKER) {
             release();
         }

@@ -3,6 +3,7 @@ package io.ringtail.server.job.pipeline;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.EarlierOperations;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -34,6 +35,7 @@ final class FakeExecutor implements JobExecutor {
 
     final CommandTable table = new CommandTable();
     long ownerId = 7;
+    EarlierOperations awaited = EarlierOperations.NONE;
 
     FakeExecutor() {
         for (String name : List.of("incr", "set", "ping", "dbsize", "get", "mget", "farget")) {
@@ -76,7 +78,7 @@ final class FakeExecutor implements JobExecutor {
     public JobState run(Job job, ReplyWriter reply) {
         job.announced();
         if (List.of("incr", "farget").contains(job.command().name())) {
-            return new ForOwner(route(job, job.client()));
+            return new ForOwner(route(job, job.client()), awaited);
         }
         if (job.command().name().equals("set")) {
             job.wrote();
@@ -88,7 +90,7 @@ final class FakeExecutor implements JobExecutor {
 
     @Override
     public JobState queueAt(Job job, int slot) {
-        return new ForOwner(route(job, job.client()));
+        return new ForOwner(route(job, job.client()), awaited);
     }
 
     @Override
@@ -103,7 +105,9 @@ final class FakeExecutor implements JobExecutor {
                 Integer.parseInt(word(job, 1)),
                 true,
                 2,
-                job.request().count() > 2,
+                IntStream.range(2, job.request().count())
+                        .mapToObj(i -> Integer.valueOf(word(job, i)))
+                        .toList(),
                 job.command().name().equals("farget") ? Destination.Way.EITHER : Destination.Way.IN_GROUP);
     }
 
