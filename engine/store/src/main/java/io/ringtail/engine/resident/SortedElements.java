@@ -83,9 +83,11 @@ public final class SortedElements {
 
     /** Whether an element is simple enough to be packed. Behind a sibling that expires, another one may show. */
     static boolean takes(Key member, Record live) {
-        boolean mayChangeValue =
-                live.hasEnds() && live.isCausal() && live.causal().siblingCount() > 1;
-        return !mayChangeValue && MemberKeys.memberSize(member) <= NAME_SIZE_MAX && live.valueSize() <= SIZE_MAX;
+        int values = 0;
+        for (int i = 0; live.isCausal() && live.hasEnds() && i < live.causal().siblingCount(); i++) {
+            values += live.causal().isLive(i, 0) ? 1 : 0;
+        }
+        return values <= 1 && MemberKeys.memberSize(member) <= NAME_SIZE_MAX && live.valueSize() <= SIZE_MAX;
     }
 
     /** Returns what the element adds to the digest. */
