@@ -45,7 +45,7 @@ public final class SweepCommand extends Subcommand {
     private int pipeline = 16;
 
     @Option(names = "--seconds", paramLabel = "SECONDS", description = "of each measurement")
-    private double seconds = 0.5;
+    private double seconds = 0.3;
 
     @Override
     protected int run() throws IOException {

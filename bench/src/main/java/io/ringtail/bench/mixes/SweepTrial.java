@@ -10,8 +10,10 @@ import java.util.Map;
 
 /** The operations of the sweep on one system, each by itself. The caller closes the system. Confined to one thread. */
 final class SweepTrial {
-    /** A row is timed again while the compilers are busy. The last attempt counts, whatever it shows. */
-    private static final int ATTEMPTS_MAX = 3;
+    /**
+     * The first attempt at a row fills caches. It is timed again while the compilers are busy, and the last attempt counts.
+     */
+    private static final int ATTEMPTS_MAX = 4;
 
     private static final double CALM_SHARE = 0.15;
 
@@ -59,7 +61,8 @@ final class SweepTrial {
                 trial.measure(series);
                 errors.requireNone(system.name());
                 Map<Figure, Double> figures = series.end();
-                if (attempt == attemptsMax || figures.getOrDefault(Figure.COMPILING, 0.0) < CALM_SHARE) {
+                if (attempt == attemptsMax
+                        || (attempt > 1 && figures.getOrDefault(Figure.COMPILING, 0.0) < CALM_SHARE)) {
                     return new Timed(
                             figures.getOrDefault(Figure.RATE, Double.NaN),
                             figures.getOrDefault(Figure.CPU_WITHOUT_COMPILERS, Double.NaN));

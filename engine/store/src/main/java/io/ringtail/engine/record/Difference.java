@@ -181,6 +181,12 @@ public final class Difference {
         if ((int) INT.get(base, from) != (int) INT.get(target, at)) {
             return 0;
         }
+        // Most matches end within a few bytes, where a word costs less than the call.
+        boolean hasWord = from <= baseSize - Long.BYTES && at <= size - Long.BYTES;
+        long differing = hasWord ? (long) LONG.get(base, from) ^ (long) LONG.get(target, at) : 0;
+        if (differing != 0) {
+            return Long.numberOfTrailingZeros(differing) / Byte.SIZE;
+        }
         int equal = Arrays.mismatch(target, at, size, base, from, baseSize);
         return equal < 0 ? size - at : equal;
     }

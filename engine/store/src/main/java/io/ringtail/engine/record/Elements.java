@@ -195,6 +195,8 @@ final class Elements {
      */
     void apply(long hlc, long actor, ElementChanges changes, Context seen, long nowMillis, boolean mayAdd) {
         dropEnded(seen, nowMillis);
+        // Each name comes once, so only what was here before can be replaced.
+        boolean wasEmpty = count == 0;
         for (int i = 0; i < changes.count(); i++) {
             ElementChanges.Change change = changes.get(i);
             if (!mayAdd && change.kind == ElementChanges.Kind.ADD && change.isThere) {
@@ -206,8 +208,8 @@ final class Elements {
             long sum = change.delta;
             // What is added to a number ends with it.
             long end = change.endMillis;
-            int kept = 0;
-            for (int j = 0; j < count; j++) {
+            int kept = wasEmpty ? count : 0;
+            for (int j = kept; j < count; j++) {
                 Element element = all[j];
                 if (element.isNamed(type, change.nameArray, change.nameOffset, change.nameSize)) {
                     position = position < 0 ? element.position : position;

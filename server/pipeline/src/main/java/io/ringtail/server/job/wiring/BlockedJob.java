@@ -167,9 +167,11 @@ final class BlockedJob implements Delegates.Blocked {
     /** {@code $} means the last id as of now, and not as of each run. */
     private void fixLastIds(Runnable then) {
         boolean mayHave = taking.form() == Taking.Form.READ && !readsAsGroup() && sources.length <= KEYS_MAX;
-        int[] keys = IntStream.of(sources)
-                .filter(key -> mayHave && request.is(key + sources.length, "$"))
-                .toArray();
+        int[] keys = !mayHave
+                ? new int[0]
+                : IntStream.of(sources)
+                        .filter(key -> request.is(key + sources.length, "$"))
+                        .toArray();
         if (keys.length == 0) {
             then.run();
             return;

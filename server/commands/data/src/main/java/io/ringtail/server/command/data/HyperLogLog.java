@@ -247,12 +247,16 @@ final class HyperLogLog {
             eachRun((_, count, value) -> ofValue[value] += count);
             return estimate(ofValue);
         }
+        // Neighbours often have one value. With counters of their own, no increment waits for the one before.
+        int[] ofLane = new int[4 << BITS];
         for (int at = HEADER_SIZE; at < DENSE_SIZE; at += 3) {
             int four = (bytes[at] & 0xFF) | (bytes[at + 1] & 0xFF) << 8 | bytes[at + 2] << 16;
-            ofValue[four & MASK]++;
-            ofValue[four >> BITS & MASK]++;
-            ofValue[four >> 2 * BITS & MASK]++;
-            ofValue[four >> 3 * BITS & MASK]++;
+            for (int lane = 0; lane < 4; lane++) {
+                ofLane[(lane << BITS) + (four >> lane * BITS & MASK)]++;
+            }
+        }
+        for (int i = 0; i < ofLane.length; i++) {
+            ofValue[i & MASK] += ofLane[i];
         }
         return estimate(ofValue);
     }

@@ -210,7 +210,7 @@ final class JoinCommand {
         if (input.size == 0) {
             return;
         }
-        try (RecordCursor cursor = plain(input.key).scan(slice.from << Integer.SIZE)) {
+        try (RecordCursor cursor = plain(input.key).scan(slice.from << Integer.SIZE, Integer.MAX_VALUE)) {
             while (cursor.next() && MemberKeys.hash(cursor.key()) >>> Integer.SIZE < slice.to) {
                 Key member = cursor.key();
                 taker.accept(Arrays.copyOfRange(member.bytes(), MemberKeys.memberOffset(member), member.size()));
