@@ -141,6 +141,15 @@ class BenchSmokeTest {
     }
 
     @Test
+    void noOperationOfTheSweepFails() {
+        Run run = bench(("sweep --sizes 5 --variants expiring --keys 4 --clients 2 --pipeline 2 --seconds 0.001"
+                        + " --warmup-seconds 0 --peers none --server-core -1 --driver-core -1")
+                .split(" ", -1));
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^zadd\\+zpopmin +sorted-set-5-expiring +- +[1-9]");
+    }
+
+    @Test
     void scriptsAndMessagesAreMeasured() {
         Run run = bench(
                 "scripts", "--unpinned", "--rounds", "1", "--seconds", "0.002", "--warmup-seconds", "0", "--keys",

@@ -69,10 +69,13 @@ class BytesPerOperationTest {
         configuration.start("port", "0");
         configuration.start("data-dir", directory.toString());
         configuration.start("memory-limit", "1gb");
-        DataSource data = withWholePipelines(ClusterDataSource.open(configuration));
+        ClusterDataSource source = ClusterDataSource.open(configuration);
+        DataSource data = withWholePipelines(source);
         try (Server server = new Server(configuration, data, DataCommands::register)) {
             int port = server.open();
             for (Bounds bounds : BOUNDS) {
+                // A write-back goes on in the background, and its bytes would count for the next mix.
+                source.store().residents().writeBackAll();
                 check(bounds, data, new SmallMix(bounds.mix, bounds.divisor, port));
             }
         }

@@ -67,12 +67,12 @@ final class ForwardedReadsTest {
         });
     }
 
-    /** A hash with a field that expires is not packed, so it is walked page by page. */
+    /** A hash with a huge value is not packed, so it is walked page by page. */
     @Test
     void aLongWalkBehindAWriteLeavesTheGroupForAWorker() {
         at(0, client -> {
             client.hset("long", IntStream.range(0, 2000).boxed().collect(Collectors.toMap(i -> "f" + i, _ -> "v")));
-            client.hexpire("long", 100_000, "f0");
+            client.hset("long", "f0", "v".repeat(70_000));
         });
         atEachNode(client -> {
             long before = workerRuns(client);

@@ -70,12 +70,18 @@ final class ScriptedCluster implements AutoCloseable {
         return Probe.text(replies.getLast());
     }
 
-    /** Makes a set of the members {@code a} and {@code b} whose scan is so long that a single node remembers them. */
+    /**
+     * Makes a set of two members whose scan is so long that a single node remembers them. One is too long to be packed.
+     */
     void makeWornSet(String key) {
         String removed = IntStream.range(0, 2 * KnownMembers.PASSED_MIN)
                 .mapToObj(Integer::toString)
                 .collect(Collectors.joining(" "));
-        ask(0, "SADD " + key + " a b " + removed, "SREM " + key + " " + removed, "SRANDMEMBER " + key + " 9");
+        ask(
+                0,
+                "SADD " + key + " a " + "b".repeat(Short.MAX_VALUE + 1) + " " + removed,
+                "SREM " + key + " " + removed,
+                "SRANDMEMBER " + key + " 9");
     }
 
     @Override

@@ -38,7 +38,13 @@ final class ShortcutsTest {
 
     private static void workAlone(ScriptedCluster cluster) throws IOException {
         cluster.makeWornSet("worn");
-        cluster.ask(0, "SRANDMEMBER worn 9", "SET large " + "x".repeat(300_000), "COPY large copy");
+        cluster.ask(
+                0,
+                "SRANDMEMBER worn 9",
+                "SADD vast a b c d " + "e".repeat(40_000),
+                "SMEMBERS vast",
+                "SET large " + "x".repeat(300_000),
+                "COPY large copy");
         cluster.ask(0, "APPEND large y", "APPEND large z", "DEL large copy");
         cluster.ask(0, "HSET fields a 1 b 2 c 3 d 4 e 5", "HPEXPIRE fields 5 FIELDS 1 a");
         cluster.members.pass(10);

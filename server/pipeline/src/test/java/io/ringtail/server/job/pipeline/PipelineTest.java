@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.EarlierOperations;
 import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.protocol.BufferMemory;
 import io.ringtail.protocol.Request;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pipeline without a socket or a store. The test plays its client and the owners of slots. */
 class PipelineTest {
@@ -311,6 +314,34 @@ class PipelineTest {
         assertThat(underWay()).isEqualTo(sent);
         answerAll();
         assertThat(String.join(";", replies)).isEqualTo(requests);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobWaitsInItsLaneForAnEarlierWriteWhileOthersGoOn(boolean isClosed) {
+        WriteGroup set = new WriteGroup();
+        set.began();
+        receive("incr 1");
+        executor.awaited = new EarlierOperations(List.of(set), List.of());
+        receive("incr 1;incr 2");
+        executor.awaited = EarlierOperations.NONE;
+        send("incr 2;incr 3");
+        if (isClosed) {
+            pipeline.close();
+        }
+        assertThat(underWay()).isEqualTo("incr 1 / incr 3");
+        answer(1);
+        answer(3);
+        turns.passMillisecond();
+        settle();
+        assertThat(underWay()).isEmpty();
+
+        set.ended();
+        turns.passMillisecond();
+        settle();
+
+        assertThat(underWay()).isEqualTo("incr 2;incr 2 / incr 1");
+        answerAll();
     }
 
     /** Reads that are repeated come as such jobs. */
