@@ -33,8 +33,9 @@ final class PackedMembers implements PausingCursor {
     static @Nullable List<byte[]> names(Function<HashSpan, @Nullable SortedElements> spans, long fromHash, int wanted) {
         List<byte[]> names = new ArrayList<>(wanted);
         boolean isAround = false;
-        for (long from = fromHash; names.size() < wanted; ) {
-            SortedElements each = spans.apply(new HashSpan(from, wanted - names.size()));
+        // The spans double, because most elements may have expired.
+        for (long from = fromHash, count = wanted; names.size() < wanted; count *= 2) {
+            SortedElements each = spans.apply(new HashSpan(from, (int) Math.min(count, Integer.MAX_VALUE - 1)));
             if (each == null) {
                 return null;
             }

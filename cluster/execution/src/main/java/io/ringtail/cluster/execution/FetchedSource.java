@@ -176,6 +176,10 @@ final class FetchedSource implements Source {
     @Override
     public @Nullable SortedElements packed(Key key, Record header, HashSpan span) {
         ClientState client = context.client();
+        if (client.isLed() && !span.isOpen() && client.fetched.hasMetColdRead()) {
+            // Each run picks anew, and would fetch one cold record after the other. A gathering brings them all.
+            return null;
+        }
         if (client.isLed()) {
             SortedElements own = fetcher.isCurrent(client, key) ? ownElements(key, header, span) : null;
             // A stray may have come while they were copied.

@@ -20,7 +20,7 @@ public record EarlierOperations(List<WriteGroup> writes, List<ReadGroup> reads) 
     /** Whether none of the reads can be repeated any more, and so show a later write. */
     public boolean areRead() {
         for (int i = 0; i < reads.size(); i++) {
-            if (!reads.get(i).isSettled() && !reads.get(i).isCancelled()) {
+            if (!reads.get(i).isSettled()) {
                 return false;
             }
         }

@@ -184,7 +184,7 @@ public final class Fetched {
         hasMetColdRead = true;
     }
 
-    boolean hasMetColdRead() {
+    public boolean hasMetColdRead() {
         return hasMetColdRead;
     }
 

@@ -80,7 +80,9 @@ public final class PendingOperations {
 
     public EarlierOperations soFar() {
         forgetSettled();
-        return new EarlierOperations(joined(earlier, group), joined(shown, reads));
+        // A group without reads outlives its turn. Its later reads would be repeated only behind the job that waits.
+        return new EarlierOperations(
+                joined(earlier, group), joined(shown, reads == null || reads.isCancelled() ? null : reads));
     }
 
     private static <T> List<T> joined(ArrayDeque<T> ofEarlierTurns, @Nullable T ofTurn) {

@@ -19,15 +19,22 @@ public final class Footprint {
         EVERYTHING
     }
 
+    /** Whether a job runs in the group of its first slot, behind earlier jobs. */
+    public enum Queueing {
+        NEVER,
+        /** A read or a plain write, which by itself needs no group. */
+        BEHIND_OTHERS,
+        ALWAYS
+    }
+
     private Reach reach = Reach.NOTHING;
-    private boolean mayQueue;
+    private Queueing queueing = Queueing.NEVER;
     private int[] slots = new int[4];
     private int count;
 
-    /** @param queues whether the job may run in the group of its first slot, behind earlier jobs */
-    public Footprint begin(Reach its, boolean queues) {
+    public Footprint begin(Reach its, Queueing queues) {
         reach = its;
-        mayQueue = queues;
+        queueing = queues;
         slots = slots.length > KEPT_SLOTS ? new int[4] : slots;
         count = 0;
         return this;
@@ -44,7 +51,11 @@ public final class Footprint {
     }
 
     public boolean mayQueue() {
-        return mayQueue && count > 0;
+        return queueing != Queueing.NEVER && count > 0;
+    }
+
+    public boolean needsQueue() {
+        return queueing == Queueing.ALWAYS;
     }
 
     public int slotCount() {

@@ -304,7 +304,9 @@ final class JobPlacement {
             Route route = routes.routeToQueue(job, client, true);
             boolean isThere =
                     route instanceof Route.AtOwner owner && owner.slot() == slot && (owner.isLed() || !needsLeader);
-            JobState state = isThere ? leaveFor(job, route) : Wait.BEHIND;
+            // A plain write outlives the loss of its leader only outside of a group.
+            boolean staysPlain = job.command().has(CommandFlag.OVERWRITES) && overtakesPending(job);
+            JobState state = isThere && !staysPlain ? leaveFor(job, route) : Wait.BEHIND;
             if (state instanceof ForOwner) {
                 job.findings().note(Finding.NEEDS_LOCKS);
             }

@@ -18,6 +18,7 @@ import io.ringtail.server.job.BusySlots;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Destination.Way;
 import io.ringtail.server.job.Footprint;
+import io.ringtail.server.job.Footprint.Queueing;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Plan;
@@ -264,11 +265,15 @@ final class JobRoutes {
         if (queued == null
                 ? UNORDERED.contains(job.command().name())
                 : queued.transaction().failed()) {
-            return footprint.begin(Footprint.Reach.NOTHING, false);
+            return footprint.begin(Footprint.Reach.NOTHING, Queueing.NEVER);
         }
         plan.keysOf(job);
         boolean followsAll = mayWait || plan.isEmpty() || followsAll(job);
-        footprint.begin(followsAll ? Footprint.Reach.EVERYTHING : Footprint.Reach.SLOTS, !mayWait && mayQueue(job));
+        Queueing usual =
+                job.isRead() || job.command().has(CommandFlag.OVERWRITES) ? Queueing.BEHIND_OTHERS : Queueing.ALWAYS;
+        footprint.begin(
+                followsAll ? Footprint.Reach.EVERYTHING : Footprint.Reach.SLOTS,
+                !mayWait && mayQueue(job) ? usual : Queueing.NEVER);
         for (int i = 0; i < plan.size(); i++) {
             footprint.add(plan.get(i).slot());
         }

@@ -36,6 +36,9 @@ final class Lanes {
     /** So that the last of them may still have a reply of 8 KiB. */
     private static final int READ_LANES_MAX = 128;
 
+    /** Jobs of a lane that go to the queue of one of its other slots. Each may cost a round trip of its own. */
+    private static final int DETOURS_MAX = 3;
+
     private static final long RETRY_MILLIS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
@@ -127,7 +130,7 @@ final class Lanes {
             }
             ahead = its == null ? ahead : its;
         }
-        Order behindLane = job.mayQueue() && bySlot.containsKey(job.slot(0)) ? Order.QUEUE : Order.WAIT;
+        Order behindLane = bySlot.get(job.slot(0)) instanceof Lane first && first.takes(job) ? Order.QUEUE : Order.WAIT;
         if (job.reach() == Footprint.Reach.EVERYTHING || wideCount > 0) {
             return laneCount == 1 ? behindLane : Order.WAIT;
         }
@@ -186,6 +189,7 @@ final class Lanes {
         private final ArrayDeque<Entry> entries = new ArrayDeque<>(2);
         private final Runnable send = this::send;
         private @Nullable List<Integer> otherSlots;
+        private int detourCount;
 
         /** Whether the jobs go at the end of this turn, so that their routes are fresh. */
         private boolean isGathering;
@@ -195,6 +199,10 @@ final class Lanes {
         Lane(int slot, boolean isOfRead) {
             this.isOfRead = isOfRead;
             this.slot = slot;
+        }
+
+        boolean takes(Footprint job) {
+            return job.mayQueue() && (job.slot(0) == slot || (job.needsQueue() && detourCount < DETOURS_MAX));
         }
 
         void claim(List<Integer> slots) {
@@ -214,6 +222,7 @@ final class Lanes {
             Entry entry = new Entry(job, to, awaited, window.add(job));
             entry.routed = isGathering ? to : null;
             entries.add(entry);
+            detourCount += to.slot() == slot ? 0 : 1;
         }
 
         private void send() {

@@ -10,6 +10,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Footprint;
+import io.ringtail.server.job.Footprint.Queueing;
 import io.ringtail.server.job.Footprint.Reach;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobExecutor;
@@ -67,7 +68,14 @@ final class FakeExecutor implements JobExecutor {
     public Footprint footprint(Job job) {
         String name = job.command().name();
         Reach reach = name.equals("ping") ? Reach.NOTHING : name.equals("dbsize") ? Reach.EVERYTHING : Reach.SLOTS;
-        Footprint footprint = new Footprint().begin(reach, !name.equals("mget"));
+        Footprint footprint = new Footprint()
+                .begin(
+                        reach,
+                        switch (name) {
+                            case "mget" -> Queueing.NEVER;
+                            case "incr" -> Queueing.ALWAYS;
+                            default -> Queueing.BEHIND_OTHERS;
+                        });
         for (int i = 1; i < job.request().count(); i++) {
             footprint.add(Integer.parseInt(word(job, i)));
         }

@@ -305,6 +305,8 @@ class PipelineTest {
         incr 1;incr 2 3;get 1      | ''               | incr 1;get 1 / incr 2 3
             incr 1 2;incr 3 4;get 5       | get 5                  | incr 1 2 / incr 3 4
             incr 1 2;incr 2;get 3         | get 3                  | incr 1 2
+            incr 1 2;set 2;get 3          | ''                     | incr 1 2
+            incr 1 2;incr 2;incr 2;incr 2;ping;incr 2;get 3 | ping | incr 1 2
             incr 1 2;incr 3 2;get 4       | ''                     | incr 1 2
         """)
     void aJobWaitsOnlyForJobsThatMayTouchItsSlots(String requests, String ran, String sent) {
@@ -342,6 +344,14 @@ class PipelineTest {
 
         assertThat(underWay()).isEqualTo("incr 2;incr 2 / incr 1");
         answerAll();
+    }
+
+    /** A read that is forwarded after all leaves such a group, and the reads of the next turn join it. */
+    @Test
+    void aJobDoesNotWaitForAGroupWithoutReads() {
+        assertThat(session.state().pending.reads().count()).isZero();
+
+        assertThat(session.state().pending.soFar()).isEqualTo(EarlierOperations.NONE);
     }
 
     /** Reads that are repeated come as such jobs. */
