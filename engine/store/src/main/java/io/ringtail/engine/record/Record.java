@@ -434,6 +434,10 @@ public final class Record extends CollectionRecord {
     }
 
     private boolean coversCausal(Record other) {
+        if (Long.compareUnsigned(other.maxHlc(), maxHlc()) > 0) {
+            // No merge drops its greatest version.
+            return false;
+        }
         CausalRoom room = room();
         Causal mine = causal ? room.state : room.state.fromRegister(this);
         room.trial.copy(mine).merge(stateOf(other));

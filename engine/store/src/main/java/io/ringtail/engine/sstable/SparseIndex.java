@@ -22,6 +22,8 @@ import io.ringtail.engine.record.Key;
  */
 final class SparseIndex {
     private static final int GUESSES = 2;
+    /** Among so few, the first guess is seldom off by more than a block. */
+    private static final int FEW_BLOCKS = 64;
 
     /** On each side of a guess: half a cache line of tokens. */
     private static final int TOUCHED_BLOCKS = 4;
@@ -147,7 +149,7 @@ final class SparseIndex {
     private int findAmongEqual(Key key, int block) {
         int low = 0;
         int high = boundaries;
-        int middle = key.hasSubkey() ? guessBoundary(key) : high >>> 1;
+        int middle = guessBoundary(key, block);
         // What is not known to hold yet is looked at near the guess first, and ever farther from it.
         for (int step = 1; low < high; step = Math.min(step << 1, boundaries)) {
             if (compareBoundary(middle, key) <= 0) {
@@ -169,17 +171,17 @@ final class SparseIndex {
     }
 
     /**
-     * About which boundary a member's is: members lie in the order of their hashes, which are as good as random. The
-     * first guess takes the whole section for the one collection's, as of a very large one it is; each further one goes
-     * on from where the one before was wrong, and is as far off as the square root of that. Where the section is
-     * something else as well, guesses are worth nothing, and cost a few steps.
+     * About which boundary a key's is. Members lie in the order of their hashes, so a hash tells about which of the
+     * token's blocks has it. Each further guess goes on from where the one before was wrong: first by the numbers of
+     * blocks, and within a large collection by hashes. A wrong guess costs only steps of the search.
      */
-    private int guessBoundary(Key key) {
-        long place = key.subkeyPlace();
+    private int guessBoundary(Key key, int lastBlock) {
+        long place = key.hasSubkey() ? key.subkeyPlace() : 0;
         int placeOffset = key.subkeyOffset() + 1;
-        double boundariesPerPlace = boundaries / 0x1p64;
-        double guess = unsigned(place) * boundariesPerPlace;
-        for (int i = 0; i < GUESSES; i++) {
+        int firstBlock = firstBlockFrom(key.token());
+        double boundariesPerPlace = (lastBlock - firstBlock + 1) / 0x1p64;
+        double guess = boundaryNear(firstBlock + unsigned(place) * boundariesPerPlace, key.token());
+        for (int i = 0; i < GUESSES && lastBlock - firstBlock > FEW_BLOCKS; i++) {
             int at = (int) Math.clamp(guess, 0, boundaries - 1);
             if (boundaryToken(at) != key.token()) {
                 break;
@@ -187,6 +189,20 @@ final class SparseIndex {
             guess = at + (unsigned(place) - unsigned(boundaryPlace(at, placeOffset))) * boundariesPerPlace;
         }
         return (int) Math.clamp(guess, 0, boundaries - 1);
+    }
+
+    private double boundaryNear(double block, long token) {
+        double boundariesPerBlock = (double) boundaries / blocks;
+        double guess = block * boundariesPerBlock;
+        for (int i = 0; i <= GUESSES; i++) {
+            int at = (int) Math.clamp(guess, 0, boundaries - 1);
+            if (boundaryToken(at) == token) {
+                // Within a token each block has a boundary.
+                return at + block - boundaryBlock(at);
+            }
+            guess = at + (block - boundaryBlock(at)) * boundariesPerBlock;
+        }
+        return guess;
     }
 
     /** A boundary is cut off where it is greater than what is before it; what is cut off counts as zeros. */
