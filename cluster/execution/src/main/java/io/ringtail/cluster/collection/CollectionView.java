@@ -99,13 +99,16 @@ public final class CollectionView implements ElementTracker {
 
     /** The same, but the scan may pause for good behind the span. */
     PausingCursor members(Key key, Record header, HashSpan span) {
-        long fromHash = span.fromHash();
+        return sorted(key, header, span) instanceof SortedElements sorted
+                ? new PackedMembers(sorted, key, header.causal().type(), span.fromHash())
+                : records(key, header, span.fromHash());
+    }
+
+    /** The same without {@link #sorted} elements, which other replicas may have yet to confirm. */
+    PausingCursor records(Key key, Record header, long fromHash) {
         MemberCursor spilled = spilled(key, header, fromHash);
         if (spilled != null) {
             return spilled;
-        }
-        if (sorted(key, header, span) instanceof SortedElements sorted) {
-            return new PackedMembers(sorted, key, header.causal().type(), fromHash);
         }
         if (!header.hasElementsOutside()) {
             return NameCursor.ofHeld(key, header, fromHash, section.nowMillis());

@@ -233,12 +233,14 @@ public final class OpenCollection {
         return held.outsideEndMillis() == 0 ? elements.count(key, header) : tally().count();
     }
 
+    /** The count outlives the command, so it must not rest on a read that may be repeated. */
     private FieldCount.Tally tally() {
         return fieldCounts.tally(
                 overlay,
                 key,
                 header,
-                count -> forEach(
+                count -> visitAll(
+                        elements.records(key, header, 0),
                         (name, offset, size, _, _, _) -> count.met(MemberKeys.hash(name, offset, size), endMillis)));
     }
 
@@ -287,7 +289,11 @@ public final class OpenCollection {
             }
             return;
         }
-        try (PausingCursor cursor = elements.members(key, header, 0)) {
+        visitAll(elements.members(key, header, 0), visitor);
+    }
+
+    private void visitAll(PausingCursor cursor, Visitor visitor) {
+        try (cursor) {
             while (cursor.next()) {
                 visit(cursor, visitor);
             }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
-import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -258,6 +257,24 @@ class ResidentCollectionsTest {
     }
 
     @Test
+    void norDoesItRememberTheirCount() throws IOException {
+        RespSocket stale = clients.open(three.port(0));
+        stale.ask("HSET counted " + words("f", 400));
+        stale.ask("HPEXPIRE counted 1 FIELDS 1 f0");
+        stale.ask("WAIT 2 0");
+        three.await("the fields are packed", () -> staysOnLoop(stale, "HKEYS counted"));
+        String exists;
+        do {
+            exists = stale.ask("HEXISTS counted f0");
+        } while (exists.equals(":1"));
+
+        addWithoutHeader(three.store(1), "counted", "unseen");
+        addWithoutHeader(three.store(2), "counted", "unseen");
+
+        assertThat(stale.ask("HLEN counted")).isEqualTo(":200");
+    }
+
+    @Test
     void norDoesItsWorker() throws IOException {
         String key = "missed-by-worker";
         RespSocket stale = clients.open(three.port(0));
@@ -286,7 +303,7 @@ class ResidentCollectionsTest {
         try (StoreSession session = store.session()) {
             assertThat(session.get(set, header, true)).isEqualTo(Lookup.FOUND);
             session.merge(
-                    MemberKeys.set(new Key(), set, CollectionType.SET.id(), name, 0, name.length),
+                    MemberKeys.set(new Key(), set, header.causal().type(), name, 0, name.length),
                     new Record().addSibling(header.maxHlc(), header.maxActor(), null, name, 0, 0, 0));
         } finally {
             store.writeLock().unlock();
