@@ -69,7 +69,11 @@ public abstract sealed class EncodedRecord extends VisibleRecord permits Collect
         }
         byte[] copy = ownArray(size);
         System.arraycopy(source, offset, copy, 0, size);
-        return (isOwn ? wrapOwn(copy, 0, size) : wrapCausal(copy, 0, size, false, true)).keepEncoded(copy, 0, size);
+        Record read = isOwn ? wrapOwn(copy, 0, size) : wrapCausal(copy, 0, size, false, true);
+        if (Witnesses.ARE_ON && read.isPacked()) {
+            HeaderWitness.checkSound(state());
+        }
+        return read.keepEncoded(copy, 0, size);
     }
 
     /** Such a header always shows a collection that has elements and does not expire. */

@@ -54,6 +54,14 @@ final class HeaderWitness {
         return Arrays.copyOf(bytes, CausalFormat.encode(header, bytes, 0, true));
     }
 
+    static void checkSound(Causal header) {
+        try {
+            Causal ignored = decode(header);
+        } catch (IllegalArgumentException e) {
+            Shortcut.PACKED_ELEMENTS.check(false, () -> "it takes a header with " + e.getMessage());
+        }
+    }
+
     static void checkCount(Causal header, long nowMillis, int count) {
         Shortcut.PACKED_ELEMENTS.check(
                 new ShownElements().of(decode(header), nowMillis).count() == count,

@@ -179,7 +179,7 @@ final class HashCommands {
         long sum = CounterCommands.sum(value, increment);
         Request request = call.request();
         Call.checkElement(call.key(1), request.size(2));
-        // Only other nodes can add at the same time. A plain value is smaller, and leaves a header packed.
+        // Only other nodes can add at the same time. A plain value is smaller.
         if (!call.data().isAlone()
                 && ActorCounts.mayCount(value, sum)
                 && (!found || hash.hasRoomToCount(request.array(), request.offset(2), request.size(2), increment))) {
