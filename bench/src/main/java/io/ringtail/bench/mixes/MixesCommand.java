@@ -109,7 +109,7 @@ public final class MixesCommand extends Subcommand {
         List<Family> families = Family.all();
         List<Mix> drawn = LongStream.iterate(seed, each -> each + 1)
                 .limit(randomCount)
-                .mapToObj(each -> RandomMix.of(each, families, Dataset.KEYS_MAX))
+                .mapToObj(each -> RandomMix.of(each, families, SweptKeys.KEYS_MAX))
                 .toList();
         List<Mix> chosen = options.mixes(drawn, drawn, plan.pipelines());
         chosen.forEach(mix -> progress(mix.toText()));

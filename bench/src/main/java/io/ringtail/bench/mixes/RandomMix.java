@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Draws a mix of three to five operations of the sweep, on one or two {@link Dataset}s, so that they meet at their keys.
+ * Draws a mix of three to five operations of the sweep, on one or two sets of {@link SweptKeys}, so that they meet at their keys.
  * It has a read and a write at least. Pure.
  */
 final class RandomMix {
@@ -17,19 +17,19 @@ final class RandomMix {
     private static final int OPERATIONS_MAX = 5;
     private static final int WEIGHT_MAX = 4;
 
-    private record Pick(Dataset dataset, Use use) {}
+    private record Pick(SweptKeys dataset, Use use) {}
 
     private RandomMix() {}
 
     static Mix of(long seed, List<Family> families, int keysMax) {
         SplittableRandom random = new SplittableRandom(seed);
-        List<Dataset> datasets = Stream.generate(() -> dataset(random, families, keysMax))
+        List<SweptKeys> datasets = Stream.generate(() -> dataset(random, families, keysMax))
                 .limit(1 + random.nextInt(2))
                 .distinct()
                 .toList();
         List<Pick> picks = picks(random, datasets);
         List<Operation> fills = new ArrayList<>();
-        for (Dataset dataset : datasets) {
+        for (SweptKeys dataset : datasets) {
             List<Use> uses = picks.stream()
                     .filter(pick -> pick.dataset.equals(dataset))
                     .map(Pick::use)
@@ -47,18 +47,18 @@ final class RandomMix {
     }
 
     /** A family is as likely as it has operations. */
-    private static Dataset dataset(SplittableRandom random, List<Family> families, int keysMax) {
+    private static SweptKeys dataset(SplittableRandom random, List<Family> families, int keysMax) {
         List<Family> lots = families.stream()
                 .flatMap(family -> mixedUses(family).map(_ -> family))
                 .toList();
-        return Dataset.of(
+        return SweptKeys.of(
                 oneOf(random, lots),
-                oneOf(random, Dataset.SIZES),
-                oneOf(random, List.of(Dataset.Variant.values())),
+                oneOf(random, SweptKeys.SIZES),
+                oneOf(random, List.of(SweptKeys.Variant.values())),
                 keysMax);
     }
 
-    private static List<Pick> picks(SplittableRandom random, List<Dataset> datasets) {
+    private static List<Pick> picks(SplittableRandom random, List<SweptKeys> datasets) {
         List<Pick> all = new ArrayList<>();
         datasets.forEach(dataset -> mixedUses(dataset.family()).forEach(use -> all.add(new Pick(dataset, use))));
         int count = random.nextInt(OPERATIONS_MIN, OPERATIONS_MAX + 1);

@@ -4,10 +4,10 @@ import io.ringtail.bench.Subcommand;
 import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.Info;
 import io.ringtail.bench.load.SystemUnderTest;
-import io.ringtail.bench.mixes.Dataset.Variant;
 import io.ringtail.bench.mixes.Family.Use;
 import io.ringtail.bench.mixes.SweepReport.Row;
 import io.ringtail.bench.mixes.SweepTrial.Outcome;
+import io.ringtail.bench.mixes.SweptKeys.Variant;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code ringtail bench sweep}: every data command by itself, on each {@link Dataset}. The systems are started once,
+ * {@code ringtail bench sweep}: every data command by itself, on all {@link SweptKeys}. The systems are started once,
  * and take turns at each dataset while the others are stopped. Confined to the main thread.
  */
 @Command(
@@ -33,13 +33,13 @@ public final class SweepCommand extends Subcommand {
     private TrialOptions options = new TrialOptions();
 
     @Option(names = "--sizes", paramLabel = "COUNT", split = ",", description = "elements of a value; a list")
-    private List<Integer> sizes = Dataset.SIZES;
+    private List<Integer> sizes = SweptKeys.SIZES;
 
     @Option(names = "--variants", paramLabel = "KEYS", split = ",", description = "of ${COMPLETION-CANDIDATES}; a list")
     private List<Variant> variants = List.of(Variant.values());
 
     @Option(names = "--keys", paramLabel = "COUNT", description = "at most; large values have fewer")
-    private int keysMax = Dataset.KEYS_MAX;
+    private int keysMax = SweptKeys.KEYS_MAX;
 
     @Option(names = "--pipeline", paramLabel = "COUNT", description = "operations sent at once")
     private int pipeline = 16;
@@ -56,7 +56,7 @@ public final class SweepCommand extends Subcommand {
             throw new IllegalArgumentException("a sweep takes --keys and --sizes, and neither --file nor --fill");
         }
         Trial.Plan plan = options.plan(List.of(pipeline), seconds, Long.MAX_VALUE);
-        List<Dataset> datasets = datasets();
+        List<SweptKeys> datasets = datasets();
         List<Contestant> contestants = options.takePlaces(this::progress);
         SweepReport report =
                 new SweepReport(contestants.stream().map(Contestant::name).toList());
@@ -70,7 +70,7 @@ public final class SweepCommand extends Subcommand {
                         contestant.name(), Info.of(system.servers().getFirst()).version());
                 system.pause();
             }
-            for (Dataset dataset : datasets) {
+            for (SweptKeys dataset : datasets) {
                 sweep(plan, dataset, dataset.equals(datasets.getFirst()) ? plan.warmupSeconds() : 0, systems, report);
             }
         } finally {
@@ -84,7 +84,7 @@ public final class SweepCommand extends Subcommand {
         return report.failures().isEmpty() ? 0 : 1;
     }
 
-    private List<Dataset> datasets() throws IOException {
+    private List<SweptKeys> datasets() throws IOException {
         List<Family> families = Family.all();
         for (String name : options.only()) {
             if (families.stream()
@@ -93,10 +93,10 @@ public final class SweepCommand extends Subcommand {
                         + families.stream().map(Family::name).toList());
             }
         }
-        List<Dataset> datasets = new ArrayList<>();
+        List<SweptKeys> datasets = new ArrayList<>();
         for (Family family : families) {
             for (int size : usesOf(family, options.only()).isEmpty() ? List.<Integer>of() : sizes) {
-                variants.forEach(variant -> datasets.add(Dataset.of(family, size, variant, keysMax)));
+                variants.forEach(variant -> datasets.add(SweptKeys.of(family, size, variant, keysMax)));
             }
         }
         return datasets;
@@ -112,7 +112,7 @@ public final class SweepCommand extends Subcommand {
 
     private void sweep(
             Trial.Plan plan,
-            Dataset dataset,
+            SweptKeys dataset,
             double warmupSeconds,
             Map<Contestant, SystemUnderTest> systems,
             SweepReport report)

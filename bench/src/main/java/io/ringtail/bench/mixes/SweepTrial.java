@@ -34,7 +34,7 @@ final class SweepTrial {
     }
 
     /** Replaces the system's data, and returns an outcome for each of the uses. */
-    List<Outcome> run(Dataset dataset, List<Use> uses, double warmupSeconds) {
+    List<Outcome> run(SweptKeys dataset, List<Use> uses, double warmupSeconds) {
         try {
             system.servers().getFirst().request("FLUSHALL");
             double ignored = new Trial(plan, mixOf(dataset.fills(uses), List.of()), system, new ErrorTally()).load();
@@ -51,7 +51,7 @@ final class SweepTrial {
         return new Mix("sweep", 1, Integer.MAX_VALUE, Mix.Conditions.USUAL, fills, operations);
     }
 
-    private Outcome measure(Dataset dataset, Use use, int attemptsMax) {
+    private Outcome measure(SweptKeys dataset, Use use, int attemptsMax) {
         ErrorTally errors = new ErrorTally();
         Trial trial = new Trial(plan, mixOf(List.of(), List.of(dataset.operation(use, 1))), system, errors);
         int pipeline = Math.min(plan.pipelines().getFirst(), dataset.pipelineMax(use));

@@ -40,7 +40,7 @@ class SweepTest {
 
     @Test
     void anOperationDrawsItsKeyOnceAndKeepsItsTag() throws IOException {
-        Dataset tagged = Dataset.of(Family.all().getFirst(), 5, Dataset.Variant.tagged, 7);
+        SweptKeys tagged = SweptKeys.of(Family.all().getFirst(), 5, SweptKeys.Variant.tagged, 7);
 
         assertThat(tagged.operation(new Family.Use(true, false, true, "COPY $key $spare; GET $key"), 1)
                         .template())

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param size the elements of each key
  */
-record Dataset(Family family, int size, Variant variant, int keys) {
+record SweptKeys(Family family, int size, Variant variant, int keys) {
     static final List<Integer> SIZES = List.of(5, 100, 5000);
     static final int KEYS_MAX = 10_000;
 
@@ -31,9 +31,9 @@ record Dataset(Family family, int size, Variant variant, int keys) {
     }
 
     /** Larger values get fewer keys. */
-    static Dataset of(Family family, int size, Variant variant, int keysMax) {
+    static SweptKeys of(Family family, int size, Variant variant, int keysMax) {
         int keys = family.hasElements() ? Math.max(KEYS_MIN, ELEMENTS / size) : keysMax;
-        return new Dataset(family, size, variant, Math.min(keys, keysMax));
+        return new SweptKeys(family, size, variant, Math.min(keys, keysMax));
     }
 
     String name() {
