@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,6 +55,23 @@ final class PipelineOrderTest {
         System.out.println("PipelineOrderTest: -Dringtail.seed=" + seed);
 
         assertThat(replies(nodes, seed)).containsExactlyElementsOf(replies(1, seed));
+    }
+
+    /** The node that runs a command counts it. In its leader's group a {@code SET} would not outlive that leader. */
+    @Test
+    void aPlainWriteBehindOneOfAnEarlierTurnStaysAtItsNode() {
+        try (GrownCluster cluster = new GrownCluster()) {
+            cluster.growTo(3);
+            Entrance entrance = cluster.node(1).entrance(1);
+            for (int i = 0; i < 40; i++) {
+                List<List<String>> set = List.of(List.of("SET", "key" + i / 4, "value"));
+                entrance.loop().execute(() -> entrance.pipeline(ConsistencyLevel.QUORUM, set, _ -> {}));
+                cluster.world().runUntil(cluster.world().nowNanos() + STEP_NANOS / 10);
+            }
+            cluster.rest();
+
+            assertThat(text(cluster.ask(1, "INFO", "commandstats"))).contains("cmdstat_set:calls=40,");
+        }
     }
 
     private static List<String> replies(int nodes, long seed) {

@@ -276,7 +276,9 @@ final class JobPlacement {
     private JobState leaveFor(Job job, Route route) {
         PendingOperations pending = job.client().pending;
         Destination destination = routes.destination(job, job.client(), route);
-        if (destination == null) {
+        boolean overtakes = overtakesPending(job);
+        // A plain write outlives the loss of its leader only outside of a group, so it waits here.
+        if (destination == null || (overtakes && job.command().has(CommandFlag.OVERWRITES))) {
             return Wait.BEHIND;
         }
         // Without a leader, an earlier write may be given a later version than what the job writes.
@@ -291,7 +293,7 @@ final class JobPlacement {
         } else {
             job.client().fetched.skipSlot(destination.slot());
         }
-        return new ForOwner(destination, overtakesPending(job) ? pending.soFar() : EarlierOperations.NONE);
+        return new ForOwner(destination, overtakes ? pending.soFar() : EarlierOperations.NONE);
     }
 
     /** See {@link io.ringtail.server.job.JobExecutor#queueAt}. */
@@ -304,9 +306,7 @@ final class JobPlacement {
             Route route = routes.routeToQueue(job, client, true);
             boolean isThere =
                     route instanceof Route.AtOwner owner && owner.slot() == slot && (owner.isLed() || !needsLeader);
-            // A plain write outlives the loss of its leader only outside of a group.
-            boolean staysPlain = job.command().has(CommandFlag.OVERWRITES) && overtakesPending(job);
-            JobState state = isThere && !staysPlain ? leaveFor(job, route) : Wait.BEHIND;
+            JobState state = isThere ? leaveFor(job, route) : Wait.BEHIND;
             if (state instanceof ForOwner) {
                 job.findings().note(Finding.NEEDS_LOCKS);
             }
