@@ -9,8 +9,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Draws a mix of three to five operations of the sweep, on one or two sets of {@link SweptKeys}, so that they meet at their keys.
- * It has a read and a write at least. Pure.
+ * Draws a mix of three to five operations of the sweep, on one or two sets of {@link SweptKeys}, so that they meet
+ * at their keys. It has a read and a write at least. Pure.
  */
 final class RandomMix {
     private static final int OPERATIONS_MIN = 3;

@@ -11,7 +11,8 @@ import java.util.Map;
 /** The operations of the sweep on one system, each by itself. The caller closes the system. Confined to one thread. */
 final class SweepTrial {
     /**
-     * The first attempt at a row fills caches. It is timed again while the compilers are busy, and the last attempt counts.
+     * The first attempt at a row fills caches. It is timed again while the compilers are busy, and the last
+     * attempt counts.
      */
     private static final int ATTEMPTS_MAX = 4;
 

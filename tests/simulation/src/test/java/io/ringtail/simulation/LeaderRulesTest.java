@@ -27,10 +27,10 @@ class LeaderRulesTest {
         "BLIND_WRITE_UNLED, 9003",
         "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
-        "LEADER_READS_ALONE, 11",
+        "LEADER_READS_ALONE, 10",
         "OLD_TERM_ACCEPTED, 62",
         "STORED_BEFORE_COMMITTED, 18",
-        "UNKNOWN_WRITE_REPEATED, 59"
+        "UNKNOWN_WRITE_REPEATED, 31"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))

@@ -3,8 +3,8 @@ package io.ringtail.engine.record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a small collection's header, whose {@linkplain ElementsFormat elements} have not been decoded: values and
- * addends, which may expire. Commands read and change these bytes. Only merges need the versions in them.
+ * The bytes of a small collection's header, whose {@linkplain ElementsFormat elements} have not been decoded:
+ * values and addends, which may expire. Commands read and change these bytes.
  *
  * <p>Part of a {@link Causal}, which has decoded everything before the elements. Invariant: while there are packed
  * elements, the bytes are the encoding of that state. So the state {@linkplain Causal#elements unpacks} before any

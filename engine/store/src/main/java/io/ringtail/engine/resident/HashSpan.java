@@ -1,7 +1,8 @@
 package io.ringtail.engine.resident;
 
 /**
- * Which elements of a set or a hash a command wants. It may be given more, and fewer where some have expired. Immutable.
+ * Which elements of a set or a hash a command wants. It may be given more, and fewer where some have expired.
+ * Immutable.
  *
  * @param fromHash unsigned
  */
