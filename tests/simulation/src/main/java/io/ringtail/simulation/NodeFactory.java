@@ -50,7 +50,11 @@ public interface NodeFactory {
     }
 
     /** The settings {@code rack}, which may be empty, and {@code weight}. Immutable. */
-    record Site(String rack, int weight) {}
+    record Site(String rack, int weight, String datacenter) {
+        public Site(String rack, int weight) {
+            this(rack, weight, "");
+        }
+    }
 
     SimulatedNode create(Setup setup);
 }

@@ -2,6 +2,7 @@ package io.ringtail.simulation;
 
 import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -10,8 +11,10 @@ import io.ringtail.simulation.check.Held;
 import io.ringtail.simulation.check.IndexEqualsStore;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,12 @@ public interface SimulatedNode {
 
     /** Asks for a member to hand over all that it owns and to go. */
     void sendAway(long memberId);
+
+    /** Asks to give members up for good. */
+    void lose(Set<Long> memberIds);
+
+    /** Asks for a change of the topology, which may lose against another one. */
+    void propose(UnaryOperator<Topology> change);
 
     /** Whether it knows a node to be a member. */
     boolean knows(long memberId);

@@ -47,7 +47,12 @@ final class OldRunsTest {
         "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 23",
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 29",
         "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 18",
-        "OLD_COPY_BELIEVED, KeysMatchModel, 62"
+        "OLD_COPY_BELIEVED, KeysMatchModel, 62",
+        "SURVIVORS_COUNT_MAJORITY, KeysMatchModel, 1",
+        "SURVIVORS_NOT_EQUALIZED, KeysMatchModel, 1",
+        "LOST_MEMBER_DELIVERS_HINTS, KeysMatchModel, 1",
+        "LOST_MEMBER_SERVES, LostMembersAreFenced, 1",
+        "LOSS_WITHOUT_EPOCH_GAP, LostMembersAreFenced, 1"
     })
     void aFlawThatOnlyAgeShowsIsFoundInTheData(Flaw flaw, String checker, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withFlaws(Set.of(flaw));

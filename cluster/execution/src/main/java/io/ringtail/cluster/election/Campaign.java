@@ -19,6 +19,7 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -250,7 +251,7 @@ public final class Campaign {
                 .filter(each -> each.getValue().mayLackRoom())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet()));
-        Choice choice = new Choice(statuses);
+        Choice choice = new Choice(shards.ring, statuses);
         List<Claim> claims = review(shards, choice);
         own = own.withClaims(claims);
         statuses.put(node.selfId, own);
@@ -265,11 +266,30 @@ public final class Campaign {
         }
         announce();
         statuses.forEach((member, status) -> tellIfDeposed(shards, member, status));
-        stand(shards, shards.seats.stream()
-                .filter(seat -> node.isActive() && routes.of(seat.shard()) == null && !tenures.containsKey(seat.shard()))
-                .filter(seat -> choice.of(seat) == node.selfId)
-                .map(Shards.Seat::shard)
-                .toList());
+        BitSet resharding = resharding(shards, statuses.values());
+        stand(
+                shards,
+                shards.seats.stream()
+                        .filter(seat -> !resharding.get(seat.shard().partition()))
+                        .filter(seat -> node.isActive()
+                                && routes.of(seat.shard()) == null
+                                && !tenures.containsKey(seat.shard()))
+                        .filter(seat -> choice.of(seat) == node.selfId)
+                        .map(Shards.Seat::shard)
+                        .toList());
+    }
+
+    /** The partitions in which a leader of the former shards still lets its commands end. */
+    private static BitSet resharding(Shards shards, Collection<Status> statuses) {
+        BitSet partitions = new BitSet();
+        long since = shards.ring.topology().shardsEpoch();
+        if (since > 0) {
+            statuses.stream()
+                    .flatMap(status -> status.claims().stream())
+                    .filter(claim -> claim.epoch() < since)
+                    .forEach(claim -> partitions.set(Shard.partitionOf(claim.shardId())));
+        }
+        return partitions;
     }
 
     private static void forEachClaim(Shards shards, Collection<Status> statuses, BiConsumer<Shard, Claim> taker) {
@@ -354,7 +374,8 @@ public final class Campaign {
     }
 
     private boolean isDrained(Shards shards, Shard shard, Tenure.Draining tenure) {
-        boolean drains = shards.seat(shard.id) != null
+        boolean drains = (shards.seat(shard.id) != null
+                        || tenure.claim().epoch() < shards.ring.topology().shardsEpoch())
                 && !shard.isOver(tenure.claim().term())
                 && !at.isPast(tenure.dueNanos())
                 && (node.locks.heldCount(shards.firstSlot(shard), shards.slotsEach()) > 0
@@ -373,6 +394,7 @@ public final class Campaign {
 
     private boolean mayServe(Shards shards, Shards.Seat seat, Tenure.Leading tenure) {
         boolean isElectedByThese = seat.council().equals(tenure.council())
+                && tenure.claim().epoch() >= shards.ring.topology().shardsEpoch()
                 && (seat.replicas().receivers().length == 0 || tenure.claim().epoch() == shards.ring.epoch());
         return node.isActive()
                 && seat.shard().term() != 0

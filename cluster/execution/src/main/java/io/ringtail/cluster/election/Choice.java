@@ -1,5 +1,6 @@
 package io.ringtail.cluster.election;
 
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.shard.Council;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.shard.Status;
@@ -10,24 +11,31 @@ import java.util.Map;
 
 /**
  * Which replica should lead a shard. All nodes choose alike from the {@link Status}es: the highest rank, then a far
- * greater {@link Demand}, then the order of preference. Made for one look at all shards; confined to its thread.
+ * greater {@link Demand}, then the order of preference. No demand draws a leader away from its home. Made for one look
+ * at all shards; confined to its thread.
  */
 final class Choice {
 
+    /** @param busyId the one of them that has a far greater demand; 0 if none has */
+    private record Best(List<Long> ids, long busyId) {}
+
+    private final Ring ring;
     private final Map<Long, Status> statuses;
-    private final IdentityHashMap<Council, List<Long>> best = new IdentityHashMap<>();
+    private final IdentityHashMap<Council, Best> best = new IdentityHashMap<>();
 
     /** @param statuses of the members that this node reaches, and its own */
-    Choice(Map<Long, Status> statuses) {
+    Choice(Ring ring, Map<Long, Status> statuses) {
+        this.ring = ring;
         this.statuses = statuses;
     }
 
     /** 0 when no replica can lead. */
     long of(Shards.Seat seat) {
-        List<Long> equals = best.computeIfAbsent(seat.council(), this::bestOf);
+        Best equals = best.computeIfAbsent(seat.council(), this::bestOf);
         for (Long candidate : seat.candidates()) {
-            if (equals.contains(candidate)) {
-                return candidate;
+            if (equals.ids.contains(candidate)) {
+                boolean leavesHome = seat.hasHome() && ring.datacenterOf(equals.busyId) != ring.datacenterOf(candidate);
+                return equals.busyId == 0 || leavesHome ? candidate : equals.busyId;
             }
         }
         return 0;
@@ -37,7 +45,7 @@ final class Choice {
         return statuses.getOrDefault(memberId, Status.UNKNOWN);
     }
 
-    private List<Long> bestOf(Council council) {
+    private Best bestOf(Council council) {
         int rank = council.members().stream().mapToInt(id -> status(id).rank(council)).max().orElse(0);
         List<Long> equals = council.members().stream()
                 .filter(id -> rank > 0 && status(id).rank(council) == rank)
@@ -49,6 +57,7 @@ final class Choice {
         boolean oneIsBusy =
                 equals.size() > 1 && status(equals.get(0)).demand() >= status(equals.get(1)).demand() + Demand.LEAD;
         // Clients in cluster mode gain nothing, and the other slots would be led away from their clients.
-        return allSeeAll && oneIsBusy && !status(equals.getFirst()).hasRoutedClients() ? equals.subList(0, 1) : equals;
+        boolean takesOver = allSeeAll && oneIsBusy && !status(equals.getFirst()).hasRoutedClients();
+        return new Best(equals, takesOver ? equals.getFirst() : 0);
     }
 }

@@ -41,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Election {
 
-    /** Terms of a later epoch are greater, also where an empty cluster has given a shard to other replicas at once. */
-    private static final int EPOCH_SHIFT = 32;
+    
 
     final Shards shards;
     long term;
@@ -63,7 +62,7 @@ final class Election {
 
     void begin(Collection<Shard> wanted) {
         poll(Step.PROBE, wanted, missed -> {
-            term = Math.max(shards.ring.epoch() << EPOCH_SHIFT, at.node.sawTerm(0) + 1);
+            term = Math.max(Shards.firstTerm(shards.ring.epoch()), at.node.sawTerm(0) + 1);
             poll(Step.PROMISE, missed.won, this::promised);
         });
     }

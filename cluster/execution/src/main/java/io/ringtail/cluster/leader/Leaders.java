@@ -6,8 +6,10 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replica.HintSink;
+import io.ringtail.cluster.replication.Delegate;
 import io.ringtail.cluster.replication.Follower;
 import io.ringtail.cluster.replication.Proposer;
+import io.ringtail.cluster.replication.Retraction;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Status;
 import io.ringtail.cluster.stamp.StampQuery;
@@ -50,6 +52,8 @@ public final class Leaders {
     public boolean request(ReplyPath from, MessageType type, MessageReader in) {
         switch (type) {
             case PROPOSE -> follower.propose(from, in.readLong(), in);
+            case DELEGATE -> Delegate.request(at, follower, from, in);
+            case RETRACT -> Retraction.request(at, node.log, from, in.readLong(), in);
             case COMMIT -> follower.commit(from, in.readLong(), in);
             case STAMPS -> StampQuery.answer(node.stamps, at.node.actor, from, in.readLong(), in);
             case ELECT -> voter.elect(from, in.readLong(), in);

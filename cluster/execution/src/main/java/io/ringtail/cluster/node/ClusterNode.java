@@ -18,6 +18,7 @@ import io.ringtail.cluster.membership.Membership;
 import io.ringtail.cluster.membership.MembershipListener;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.membership.Surroundings;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.ring.Amnesia;
@@ -217,6 +218,7 @@ public final class ClusterNode implements RingView {
         gossiper.start();
         upkeep.start();
         standing.start();
+        leadership.local.delegateWhile(() -> allSpeak(ProtocolVersion.DELEGATES));
         leadership.start(() -> refusal() == null);
         upkeep.startSyncing();
     }

@@ -180,7 +180,7 @@ final class CopyCheck {
         }
         node.loop().schedule(this::tick, isQuarantined() ? QUARANTINE_PERIOD_MILLIS : PERIOD_MILLIS);
         Ring ring = node.ringView().ring();
-        if (ring.topology().indexOf(selfId) < 0 || phase == Phase.DROPPING) {
+        if (ring.topology().shutsOut(selfId) || phase == Phase.DROPPING) {
             return;
         }
         if (isQuarantined()) {

@@ -103,7 +103,7 @@ final class NodeStanding {
 
     /** Commands go by a ring before the disk has it, and the disk may never take it. */
     void beforeRing(Ring ring) {
-        if (ring.topology().indexOf(node.selfId()) < 0) {
+        if (ring.topology().shutsOut(node.selfId())) {
             standing = Standing.REMOVED;
         }
     }
@@ -149,7 +149,7 @@ final class NodeStanding {
     }
 
     private Standing standing(Ring ring) {
-        if (ring.topology().indexOf(node.selfId()) < 0) {
+        if (ring.topology().shutsOut(node.selfId())) {
             return Standing.REMOVED;
         }
         boolean isNew = standing == Standing.STRANGER && started;

@@ -57,7 +57,7 @@ final class NodeVersions {
 
     void followVersions() {
         Topology topology = node.ring().topology();
-        if (stopped || topology.indexOf(selfId) < 0) {
+        if (stopped || topology.shutsOut(selfId)) {
             return;
         }
         if (topology.hasOnly(selfId)) {

@@ -33,7 +33,7 @@ final class Quarantine implements Transport {
         return check.isQuarantined()
                 && switch (type) {
                     case WRITE, READ, SCAN, CLEAR, CONFIRM, COMPARE, LIST, FETCH, RELAY -> true;
-                    case PROPOSE, COMMIT, FORGET, ELECT, STAMPS, CHANGES, SEARCH, NAMES -> true;
+                    case PROPOSE, DELEGATE, COMMIT, RETRACT, FORGET, ELECT, STAMPS, CHANGES, SEARCH, NAMES -> true;
                     default -> false;
                 };
     }

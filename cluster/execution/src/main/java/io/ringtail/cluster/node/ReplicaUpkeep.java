@@ -25,6 +25,7 @@ import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transfer.Cleanup;
+import io.ringtail.cluster.transfer.OtherSenders;
 import io.ringtail.cluster.transfer.Rebalancer;
 import io.ringtail.cluster.transfer.Transfers;
 import io.ringtail.cluster.transport.Calls;
@@ -65,6 +66,7 @@ final class ReplicaUpkeep {
     final Transfers transfers;
     final Cleanup cleanup;
     final Rebalancer rebalancer;
+    private final OtherSenders otherSenders;
     private @Nullable SlotSync slotSync;
 
     /** Whether this node may be removed at any moment, because it has said that it keeps no hints. */
@@ -98,7 +100,7 @@ final class ReplicaUpkeep {
         hintDelivery = new HintDelivery(
                 place.hints(),
                 place.loop(),
-                (target, batch, told) -> !isQuarantined() && hintWrites.send(target, batch, told),
+                (target, batch, told) -> mayDeliverHints() && hintWrites.send(target, batch, told),
                 id -> place.transport().isResponsive(id) && !gossiper.isDown(id),
                 options.flaws(),
                 place.storeListener());
@@ -147,10 +149,11 @@ final class ReplicaUpkeep {
                 none,
                 place.loop(),
                 new TransferMessages(sender, antiEntropy::differing),
-                options.streamBytesPerSecond(),
+                options.streamRates(),
                 options.flaws(),
                 () -> place.hints().count(),
                 place.storeListener());
+        otherSenders = new OtherSenders(calls, place.loop(), gossiper::isDown);
         cleanup = new Cleanup(selfId, store, place.hints(), place.loop(), this::discarded, place.storeListener());
         rebalancer = new Rebalancer(selfId, new RebalancedCluster(), calls, place.loop(), transfers);
     }
@@ -161,6 +164,13 @@ final class ReplicaUpkeep {
 
     private boolean isQuarantined() {
         return copyCheck.isQuarantined();
+    }
+
+    /** The cluster has gone on without the writes that only a node which it has shut out still has. */
+    private boolean mayDeliverHints() {
+        return !isQuarantined()
+                && (!node.ring().topology().shutsOut(selfId)
+                        || node.options().flaws().contains(Flaw.LOST_MEMBER_DELIVERS_HINTS));
     }
 
     private void timesChanged() {
@@ -181,6 +191,7 @@ final class ReplicaUpkeep {
         hintDelivery.start();
         antiEntropy.start(node.dataLoops().getFirst().repairCarrier());
         settlement.start();
+        transfers.takeTurnsWith(otherSenders);
         transfers.start(node::amnesia);
         cleanup.start();
         rebalancer.start();

@@ -62,6 +62,10 @@ final class DoubtedReads {
         at.later(PATIENCE_MILLIS, () -> compare(memberId));
     }
 
+    boolean has(long memberId) {
+        return doubters.containsKey(memberId);
+    }
+
     /**
      * Follows each answer of the round.
      *
@@ -109,6 +113,11 @@ final class DoubtedReads {
         }
         doubter.isCompared = true;
         TrustedReads open = reads.only(unconfirmed(doubter));
+        if (!open.areStillCurrent()) {
+            // No comparison can prove the reads right any more.
+            at.later(0, () -> decide(memberId, false));
+            return;
+        }
         at.later(at.node.options.writeTimeoutMillis(), () -> decide(memberId, false));
         at.node
                 .slotRepair()

@@ -155,6 +155,9 @@ public final class LogEntry {
             if (shard != null) {
                 taker.accept(shard, term(i));
             }
+            if (term(i) <= shards.lastFormerTerm) {
+                shards.heirsOf(shardId(i)).forEach(heir -> taker.accept(heir, shards.lastFormerTerm));
+            }
         }
     }
 
@@ -166,14 +169,8 @@ public final class LogEntry {
 
     /** Whether a later leader of one of its shards has finished it or made it void, or no shard of it is left. */
     public boolean isSettled(Shards shards) {
-        boolean hasShard = false;
-        for (int i = 0; i < fenceCount; i++) {
-            Shard shard = shards.of(shardId(i));
-            if (shard != null && shard.established() > term(i)) {
-                return true;
-            }
-            hasShard |= shard != null;
-        }
-        return !hasShard;
+        List<Boolean> areOver = new ArrayList<>(fenceCount);
+        forEachFence(shards, (shard, term) -> areOver.add(shard.established() > term));
+        return areOver.isEmpty() || areOver.contains(true);
     }
 }

@@ -56,7 +56,9 @@ final class OwnCopies {
 
     /** For a replica that has stored the proposal before {@link #allAsked}. */
     void storedBy(long memberId) {
-        stored.add(memberId);
+        if (!stored.contains(memberId)) {
+            stored.add(memberId);
+        }
     }
 
     void allAsked() {

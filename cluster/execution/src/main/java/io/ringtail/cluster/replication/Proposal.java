@@ -66,6 +66,9 @@ final class Proposal {
     /** Members that may hold it, once for each time that they were sent it and have not refused. */
     final List<Long> holders = new ArrayList<>(4);
 
+    /** Members whose {@link Delegate} has not answered for them. A direct message could overtake the proposal. */
+    final List<Long> delegated = new ArrayList<>(0);
+
     private final ShardLoop at;
     private final LocalShards node;
     private State state = State.PROPOSED;
@@ -76,6 +79,9 @@ final class Proposal {
 
     private int failedParts;
 
+    /** Whether a follower or a delegate may have found the proposal committed, without this node knowing. */
+    private boolean mayBeCommitted;
+
     Proposal(Proposing shared, DraftBatch batch, byte[] body) {
         this.shared = shared;
         this.batch = batch;
@@ -83,6 +89,7 @@ final class Proposal {
         at = shared.at;
         node = at.node;
         id = batch.id;
+        mayBeCommitted = batch.earliest == Earliest.ON_ACCEPTANCE;
         entries = LogEntry.allOf(body);
         stamps = new ProposalStamps(batch.shards.stamps);
         stripes = shared.follower.stripesOf(id, entries);
@@ -150,10 +157,11 @@ final class Proposal {
     /**
      * A majority has accepted the entries.
      *
+     * @param stored the followers that have stored them already
      * @return what counts the replicas that store their own copies; null if nobody waits for those
      */
     @Nullable
-    OwnCopies commit(CommitWay way, Shards shards, Votes votes) {
+    OwnCopies commit(CommitWay way, Shards shards, Votes votes, List<Long> stored) {
         advance(State.PROPOSED, State.COMMITTED);
         batch.trace(0, "committed", "");
         return switch (way) {
@@ -165,11 +173,11 @@ final class Proposal {
                 resend(Fate.STORED);
                 yield null;
             }
-            case CommitWay.Quick _, CommitWay.TwoPhase _ -> storeCopies(way, shards, votes);
+            case CommitWay.Quick _, CommitWay.TwoPhase _ -> storeCopies(way, shards, votes, stored);
         };
     }
 
-    private @Nullable OwnCopies storeCopies(CommitWay way, Shards shards, Votes votes) {
+    private @Nullable OwnCopies storeCopies(CommitWay way, Shards shards, Votes votes, List<Long> stored) {
         long epoch = shards.ring.epoch();
         node.locked(stripes, () -> {
             if (shared.follower.admission.admit(node.selfId, epoch) == Verdict.ACCEPTED) {
@@ -183,7 +191,9 @@ final class Proposal {
         OwnCopies copies =
                 suffice ? new OwnCopies(shared, shards, votes.councils, entries, batch.parts, this::copied) : null;
         if (way instanceof CommitWay.TwoPhase) {
-            List<Long> told = votes.members.stream().filter(holders::contains).toList();
+            List<Long> told = votes.members.stream()
+                    .filter(member -> holders.contains(member) && !stored.contains(member))
+                    .toList();
             new CommitNotice(at, batch.traces, copies).send(told, epoch, id, stamps);
         }
         if (copies == null) {
@@ -238,8 +248,15 @@ final class Proposal {
         }
     }
 
+    /** For a member that has become a holder late. The others may have been told already to forget the proposal. */
+    void forgetIfOver(long memberId) {
+        if (state == State.STORED || storedParts == batch.parts.size()) {
+            forgetAfterLog(List.of(memberId));
+        }
+    }
+
     /** Followers may forget the proposal only when this node's log has its records. */
-    void forgetAfterLog(List<Long> members) {
+    private void forgetAfterLog(List<Long> members) {
         at.afterLog(failure -> forget(failure == null ? members : List.of(), false));
     }
 
@@ -253,9 +270,28 @@ final class Proposal {
         }
     }
 
-    /** No round has found a majority. A proposal is taken back only if no other node can have heard of it. */
+    /** An answer is lost or has come too late to count, so the member may also get the proposal late. */
+    void missedAnswer() {
+        mayBeCommitted = true;
+    }
+
+    /** No round has found a majority. */
     void abandon(@Nullable Verdict refusal) {
         advance(State.PROPOSED, State.ABANDONED);
+        if (refusal == Verdict.UNCONFIRMED
+                && held != null
+                && !holders.isEmpty()
+                && !mayBeCommitted
+                && delegated.isEmpty()
+                && node.hasDelegates()) {
+            Retraction.begin(this, () -> giveUp(refusal));
+        } else {
+            giveUp(refusal);
+        }
+    }
+
+    /** A proposal is void only if no other node can hold it, or have heard of it. */
+    private void giveUp(@Nullable Verdict refusal) {
         if (refusal == Verdict.CLOCK) {
             node.setRefusedHlc(LogEntry.longAt(body, LogEntry.NEWEST_OFFSET));
         }
@@ -264,7 +300,7 @@ final class Proposal {
         boolean runsAgain = refusal == Verdict.DEPOSED || refusal == Verdict.UNCONFIRMED;
         Failure undone = runsAgain ? Failure.MOVED : new Failure.Refused(reason);
         node.locked(stripes, () -> {
-            boolean isVoid = held == null || (holders.isEmpty() && !held.wasTold);
+            boolean isVoid = held == null || (holders.isEmpty() && delegated.isEmpty() && !held.wasTold);
             leaveToNextLeader();
             if (isVoid) {
                 shared.log.forget(id);

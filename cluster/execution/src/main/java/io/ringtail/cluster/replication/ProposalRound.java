@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * One try to find a majority for a {@link Proposal}, with the replicas of one epoch and in one {@link CommitWay}. It
  * ends with a commit, with the next round, or with the proposal abandoned. Confined to its loop.
  */
-final class ProposalRound implements Calls.Callback {
+final class ProposalRound implements Calls.Callback, Delegation.Round {
     private static final long RETRY_MILLIS = 5;
 
     private sealed interface Phase {}
@@ -40,6 +40,13 @@ final class ProposalRound implements Calls.Callback {
 
     /** A quick round has committed. A follower that accepts from now on is one more copy. */
     private record Copying(OwnCopies copies) implements Phase {}
+
+    /**
+     * A round of two phases has committed. A follower whose delegate answers from now on is one more copy.
+     *
+     * @param copies null if they are not counted
+     */
+    private record Noticing(@Nullable OwnCopies copies) implements Phase {}
 
     private final Proposal proposal;
     private final DraftBatch batch;
@@ -63,6 +70,7 @@ final class ProposalRound implements Calls.Callback {
     private long hurriedId;
 
     private @Nullable DoubtedReads doubts;
+    private @Nullable Delegation delegation;
 
     private ProposalRound(Proposal proposal, Shards shards, Votes votes, Earliest allowed) {
         this.proposal = proposal;
@@ -124,11 +132,22 @@ final class ProposalRound implements Calls.Callback {
             answers.gather(proposal.id, batch.parts);
         }
         hurriedId = way instanceof Quick ? chooseHurried() : 0;
+        if (shards.ring.datacenters().areSeveral()
+                && batch.hasChanges()
+                && !(way instanceof Quick)
+                && node.hasDelegates()) {
+            delegation = new Delegation(proposal, this);
+        }
         try {
             byte[] written = null;
             int writtenSize = 0;
             for (Long member : votes.members) {
-                if (member != node.selfId && at.speaksWith(member)) {
+                if (member == node.selfId || !at.speaksWith(member)) {
+                    continue;
+                }
+                if (delegation != null && delegation.takes(shards.ring, member)) {
+                    unanswered++;
+                } else {
                     byte[] form = abridged != null && shared.abridging.suits(member) ? abridged : proposal.body;
                     writtenSize = form == written ? writtenSize : write(form).size();
                     written = form;
@@ -141,6 +160,9 @@ final class ProposalRound implements Calls.Callback {
             answers.sentOnlyTo(proposal.holders);
         }
         at.message.sent();
+        if (delegation != null) {
+            delegation.begin();
+        }
     }
 
     private long chooseHurried() {
@@ -168,8 +190,11 @@ final class ProposalRound implements Calls.Callback {
     }
 
     private MessageWriter write(byte[] form) {
+        return write(Calls.begin(at.message, MessageType.PROPOSE), form);
+    }
+
+    private MessageWriter write(MessageWriter message, byte[] form) {
         boolean isWhole = form == proposal.body;
-        MessageWriter message = Calls.begin(at.message, MessageType.PROPOSE);
         message.writeLong(shards.ring.epoch()).writeLong(proposal.id).writeBytes(form, 0, form.length);
         message.bytes()[message.size() - form.length] = isWhole ? way.mode(batch.kind()) : LogEntry.APPLY_ABRIDGED;
         return isWhole ? message : message.writeLong(shared.follower.stripesToTell(proposal.id, proposal.entries));
@@ -206,24 +231,82 @@ final class ProposalRound implements Calls.Callback {
     private void sendWhole(long memberId, TrustedReads toConfirm) {
         shared.abridging.lackedBase(memberId);
         proposal.holders.remove(Long.valueOf(memberId));
-        if (phase != Voting.CLOSED) {
-            try {
-                send(memberId, appendStamps(memberId, write(proposal.body), toConfirm));
-            } catch (OutOfMemoryError e) {
-                votes.countUnsent();
+        if (phase == Voting.OPEN || phase instanceof Copying) {
+            sendAgain(memberId, toConfirm);
+            proposal.forgetIfOver(memberId);
+        }
+        leaveOut(memberId);
+    }
+
+    private void sendAgain(long memberId, TrustedReads toConfirm) {
+        try {
+            send(memberId, appendStamps(memberId, write(proposal.body), toConfirm));
+        } catch (OutOfMemoryError e) {
+            votes.countUnsent();
+        }
+        at.message.sent();
+    }
+
+    @Override
+    public int lackingOf(List<Long> replicas) {
+        return way instanceof CommitWay.TwoPhase ? votes.lackingOf(replicas) : 2 * Delegate.REPLICAS_MAX;
+    }
+
+    @Override
+    public void writeForDelegate(MessageWriter out) {
+        MessageWriter commit =
+                shared.answer.beginBare().writeLong(shards.ring.epoch()).writeLong(proposal.id);
+        proposal.stamps.write(commit);
+        new ProposalStamps(shards.stamps).write(write(out.writeBytes(commit.bytes(), 0, commit.size()), proposal.body));
+        (votes.haveMajority() ? new TrustedReads() : batch.reads).write(out);
+    }
+
+    @Override
+    public void bypassDelegate(long memberId) {
+        if (phase == Voting.OPEN && at.speaksWith(memberId)) {
+            sendAgain(memberId, batch.reads);
+        }
+    }
+
+    @Override
+    public void notDelegated(long memberId) {
+        votes.countUnsent();
+        bypassDelegate(memberId);
+        if (phase instanceof Noticing(OwnCopies copies) && copies != null) {
+            copies.answered(memberId, false);
+        }
+        leaveOut(memberId);
+    }
+
+    @Override
+    public void delegateReplied(long memberId, Verdict verdict, MessageReader in) {
+        proposal.holders.add(memberId);
+        if (phase instanceof Noticing(OwnCopies copies)) {
+            if (verdict == Verdict.ACCEPTED || verdict == Verdict.HELD_UNCONFIRMED) {
+                new CommitNotice(at, batch.traces, copies)
+                        .send(List.of(memberId), shards.ring.epoch(), proposal.id, proposal.stamps);
             }
-            at.message.sent();
-            if (proposal.state() == Proposal.State.STORED) {
-                // The member may have been told already to forget the proposal.
-                proposal.forgetAfterLog(List.of(memberId));
+            if (copies != null) {
+                copies.answered(memberId, verdict == Verdict.STORED);
             }
         }
-        failed(memberId, false);
+        proposal.forgetIfOver(memberId);
+        if (verdict == Verdict.UNREACHED) {
+            failed(memberId, false);
+            return;
+        }
+        judge(memberId, verdict, in);
     }
 
     @Override
     public void replied(long memberId, MessageType type, MessageReader in) {
-        Verdict verdict = Verdict.read(memberId, in, node.ringView);
+        judge(memberId, Verdict.read(memberId, in, node.ringView), in);
+        if (delegation != null) {
+            delegation.heard(memberId);
+        }
+    }
+
+    private void judge(long memberId, Verdict verdict, MessageReader in) {
         answers.heard(memberId, verdict.isAcceptance());
         if (verdict == Verdict.NO_BASE) {
             sendWhole(memberId, batch.reads);
@@ -240,11 +323,19 @@ final class ProposalRound implements Calls.Callback {
             proposal.holders.remove(Long.valueOf(memberId));
         }
         count(memberId, verdict);
-        answered(memberId, way instanceof Quick && verdict == Verdict.ACCEPTED);
+        if (phase == Voting.CLOSED && (votes.haveMajority() || verdict == Verdict.STORED)) {
+            proposal.missedAnswer();
+        }
+        answered(memberId, verdict == (way instanceof Quick ? Verdict.ACCEPTED : Verdict.STORED));
     }
 
     @Override
     public void failed(long memberId, boolean timedOut) {
+        proposal.missedAnswer();
+        leaveOut(memberId);
+    }
+
+    private void leaveOut(long memberId) {
         answers.heard(memberId, false);
         answered(memberId, false);
     }
@@ -252,6 +343,11 @@ final class ProposalRound implements Calls.Callback {
     private void doubted(long memberId, BitSet doubted, boolean isHeld) {
         if (phase != Voting.OPEN) {
             doubtDecided(memberId, isHeld, true);
+            return;
+        }
+        if (doubts != null && doubts.has(memberId)) {
+            // The member has got the proposal both from its delegate and directly.
+            answered(memberId, false);
             return;
         }
         // The majority may need any follower now.
@@ -313,11 +409,17 @@ final class ProposalRound implements Calls.Callback {
         if (way instanceof Quick) {
             second().answeredFirst(votes.accepted.getLast());
         }
-        if (proposal.commit(way, shards, votes) instanceof OwnCopies copies) {
+        OwnCopies copies = proposal.commit(way, shards, votes, applied);
+        if (way instanceof CommitWay.TwoPhase) {
+            phase = new Noticing(copies);
+        }
+        if (copies != null) {
+            applied.forEach(copies::storedBy);
             if (way instanceof Quick) {
-                applied.forEach(copies::storedBy);
                 copies.await(unanswered);
                 phase = new Copying(copies);
+            } else if (delegation != null) {
+                copies.await(delegation.unanswered());
             }
             copies.allAsked();
         }

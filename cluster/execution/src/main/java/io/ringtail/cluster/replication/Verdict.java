@@ -21,7 +21,11 @@ public enum Verdict {
     UNCONFIRMED("a replica has a write that went past the leader"),
 
     /** The same, but the replica holds the proposal, so that it can store it when others have committed it. */
-    HELD_UNCONFIRMED("a replica has a write that went past the leader");
+    HELD_UNCONFIRMED("a replica has a write that went past the leader"),
+    /** From a {@link Delegate}: the proposal is committed, and the replica has stored it. */
+    STORED(""),
+    /** From a {@link Delegate}: the replica has not answered, and may hold the proposal. */
+    UNREACHED("a replica has not answered");
 
     private static final Verdict[] ALL = values();
 
@@ -32,7 +36,7 @@ public enum Verdict {
     }
 
     boolean isAcceptance() {
-        return this == ACCEPTED || this == UNSTORED;
+        return this == ACCEPTED || this == UNSTORED || this == STORED;
     }
 
     /** Whether the answer goes on with the reads that the replica doubts. */

@@ -49,6 +49,20 @@ final class Votes {
         return !accepted.isEmpty();
     }
 
+    /** The least number such that any so many acceptances of some replicas, which have not voted, make the majority. */
+    int lackingOf(List<Long> replicas) {
+        int most = 0;
+        for (Council council : councils) {
+            long lacking = council.majority()
+                    - council.members().stream().filter(accepted::contains).count();
+            long useless = replicas.stream()
+                    .filter(id -> !council.members().contains(id))
+                    .count();
+            most = lacking <= 0 ? most : Math.max(most, (int) (lacking + useless));
+        }
+        return most;
+    }
+
     /** Whether another round may end better. Unlike a quick round, it tells a full disk the kind of its changes. */
     boolean warrantRetry(CommitWay way, WriteKind kind) {
         return unsent > 0

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ public final class LocalShards {
     private volatile Set<Long> full = Set.of();
     private volatile SlotRepair slotRepair = SlotRepair.NONE;
     private volatile boolean isActive;
+    private volatile BooleanSupplier allKnowDelegates = () -> false;
     private volatile long refusedHlc;
 
     /**
@@ -94,6 +96,15 @@ public final class LocalShards {
     /** The term that makes this node the primary of a shard; 0 if none does. */
     public long termAsPrimary(Shard shard) {
         return PrimaryChanges.followsLeaders(ringView.ring()) ? shard.term() : 0;
+    }
+
+    /** Whether all members can be delegates, and confirm the reads of their leaders. */
+    public boolean hasDelegates() {
+        return allKnowDelegates.getAsBoolean();
+    }
+
+    public void delegateWhile(BooleanSupplier allKnowHow) {
+        allKnowDelegates = allKnowHow;
     }
 
     public void setActive(boolean isSo) {
@@ -182,7 +193,7 @@ public final class LocalShards {
         Ring ring = ringView.ring();
         Shards known = shards;
         if (known == null || known.ring != ring) {
-            known = new Shards(ring, selfId, this::shard, stamps.layout(ring));
+            known = new Shards(ring, this, stamps.layout(ring));
             shards = known;
         }
         return known;

@@ -42,7 +42,7 @@ public final class Shard {
         return partitionOf(id);
     }
 
-    static int partitionOf(long id) {
+    public static int partitionOf(long id) {
         return (int) id & ((1 << PARTITION_BITS) - 1);
     }
 

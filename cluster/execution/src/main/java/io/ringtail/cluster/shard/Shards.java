@@ -1,5 +1,6 @@
 package io.ringtail.cluster.shard;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.ring.AlikeKeyspaces;
 import io.ringtail.cluster.ring.LeaderOrder;
 import io.ringtail.cluster.ring.ReplicaSet;
@@ -18,7 +19,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,9 @@ public final class Shards {
      *
      * @param council one object for all shards with the same replicas
      * @param candidates ids of the replicas, the preferred leader first
+     * @param hasHome whether the data centers of the candidates are in an order that a keyspace has asked for
      */
-    public record Seat(Shard shard, ReplicaSet replicas, Council council, List<Long> candidates) {}
+    public record Seat(Shard shard, ReplicaSet replicas, Council council, List<Long> candidates, boolean hasHome) {}
 
     /** The shards of keyspaces that replicate alike, by partition. A plain write touches no object of its shard. */
     public static final class Table {
@@ -70,26 +71,40 @@ public final class Shards {
     private final long selfId;
     private final List<Shard> allStrict;
 
-    Shards(Ring ring, long selfId, LongFunction<Shard> shardOfId, StampLayout stamps) {
-        this.selfId = selfId;
+    /** The last term in which keys may have had other shards than now. */
+    public final long lastFormerTerm;
+
+    private final LocalShards node;
+
+    Shards(Ring ring, LocalShards node, StampLayout stamps) {
+        this.node = node;
+        this.selfId = node.selfId;
+        lastFormerTerm = firstTerm(
+                        node.has(Flaw.RESHARDING_UNFENCED) ? 0 : ring.topology().shardsEpoch())
+                - 1;
         this.stamps = stamps;
         this.ring = ring;
         Map<Council, Council> councils = new HashMap<>();
         for (AlikeKeyspaces alike : AlikeKeyspaces.of(ring)) {
-            String prefix = alike.keyspaces().getFirst().prefix();
-            long name = new Key().set(0, prefix.getBytes(StandardCharsets.UTF_8)).token();
+            Keyspace first = alike.keyspaces().getFirst();
+            long firstId = firstShardId(first);
             Seat[] table = new Seat[alike.replicas().size()];
-            List<List<Integer>> leaders = LeaderOrder.of(ring, alike.replicas());
+            List<List<Integer>> leaders = LeaderOrder.of(ring, alike);
             for (int partition = 0; partition < table.length; partition++) {
-                Shard shard = shardOfId.apply(name << Shard.PARTITION_BITS | partition);
+                Shard shard = node.shard(firstId | partition);
                 ReplicaSet set = alike.replicas().get(partition);
                 // Clients wait for this at each epoch, and most partitions have the replicas of the one before.
                 boolean continuesRun = partition > 0
                         && set.index() == table[partition - 1].replicas.index()
                         && leaders.get(partition).equals(leaders.get(partition - 1));
                 table[partition] = continuesRun
-                        ? new Seat(shard, set, table[partition - 1].council, table[partition - 1].candidates)
-                        : seat(shard, set, leaders.get(partition), councils);
+                        ? new Seat(
+                                shard,
+                                set,
+                                table[partition - 1].council,
+                                table[partition - 1].candidates,
+                                first.hasHome())
+                        : seat(shard, set, leaders.get(partition), first.hasHome(), councils);
             }
             tables.add(new Table(table, alike.strict()));
             seats.addAll(Arrays.asList(table));
@@ -99,13 +114,32 @@ public final class Shards {
         allStrict = findStrict();
     }
 
-    private Seat seat(Shard shard, ReplicaSet set, List<Integer> leaders, Map<Council, Council> known) {
+    private static long firstShardId(Keyspace keyspace) {
+        return new Key()
+                        .set(0, keyspace.prefix().getBytes(StandardCharsets.UTF_8))
+                        .token()
+                << Shard.PARTITION_BITS;
+    }
+
+    /** Terms of a later epoch are greater, also where an empty cluster has given a shard to other replicas at once. */
+    public static long firstTerm(long epoch) {
+        return epoch << Integer.SIZE;
+    }
+
+    private Seat seat(
+            Shard shard, ReplicaSet set, List<Integer> leaders, boolean hasHome, Map<Council, Council> known) {
         List<Long> ids = leaders.stream().map(member -> ring.topology().members().get(member).id()).toList();
         int majority = set.required(ConsistencyLevel.QUORUM);
-        boolean isTrio = ids.size() == 3 && majority == 2 && ids.contains(selfId);
+        // A trio answers before a majority has stored an entry. A weak read that meets each majority could miss it.
+        boolean isTrio = ids.size() == 3
+                && majority == 2
+                && ids.contains(selfId)
+                && !set.meetsMinorities(ConsistencyLevel.QUORUM);
         Council council = new Council(ids.stream().sorted().toList(), majority, isTrio);
-        return new Seat(shard, set, known.computeIfAbsent(council, same -> same), ids);
+        return new Seat(shard, set, known.computeIfAbsent(council, same -> same), ids, hasHome);
     }
+
+    
 
     public int slotsEach() {
         return HashSlot.COUNT >> Integer.numberOfTrailingZeros(ring.topology().partitions());
@@ -164,7 +198,28 @@ public final class Shards {
     /** See {@link Shard#isOver}. */
     public boolean isOver(long shardId, long term) {
         Table table = table(shardId);
-        return table != null && table.terms.promised.get(Shard.partitionOf(shardId)) > term;
+        return (table != null && table.terms.promised.get(Shard.partitionOf(shardId)) > term)
+                || (term <= lastFormerTerm && heirsOf(shardId).stream().anyMatch(heir -> heir.isOver(lastFormerTerm)));
+    }
+
+    /**
+     * The other shards that may have keys which a shard had up to the {@link #lastFormerTerm}. An entry of such a term
+     * counts as an entry of its heirs too. They have the same replicas, so their first leaders finish it or make it
+     * void before they grant a lock.
+     */
+    public List<Shard> heirsOf(long shardId) {
+        int partition = Shard.partitionOf(shardId);
+        return ring.topology().keyspaces().stream()
+                .filter(keyspace ->
+                        partition < ring.topology().partitions() && (firstShardId(keyspace) | partition) == shardId)
+                .map(keyspace -> Objects.requireNonNull(byKeyspace.get(keyspace))
+                        .councils[partition]
+                        .members())
+                .flatMap(members ->
+                        seatsOf(partition).filter(seat -> seat.council.members().equals(members)))
+                .map(Seat::shard)
+                .filter(heir -> heir.id != shardId)
+                .toList();
     }
 
     public Shard of(Key key) {
@@ -227,8 +282,27 @@ public final class Shards {
         return !keyspace.sloppy() && (isUsual(level) || ring.replicas(keyspace, key.token()).isMajority(level));
     }
 
-    /** Whether it is, and promises nothing about writes that went past the leader. */
+    /** Whether it is, and stamps may stand in for reading at that level. */
     public boolean isPlain(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
+        return ignoresWeakWrites(key, asked, writes)
+                || (node.hasDelegates() && isMajorityAcrossDatacenters(key, asked, writes));
+    }
+
+    /**
+     * Whether a level asks for a majority and no more, in a cluster where a read before each write would cross the
+     * distance. The majority that accepts an entry can confirm instead that it has no weak write.
+     */
+    public boolean isMajorityAcrossDatacenters(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
+        if (!ring.datacenters().areSeveral() || !isStrict(key, asked, writes)) {
+            return false;
+        }
+        ConsistencyLevel level = level(key, asked, writes);
+        Seat seat = seat(key);
+        return level.scope() == ConsistencyLevel.Scope.ALL && seat.replicas.required(level) == seat.council.majority();
+    }
+
+    /** Whether it is linearizable, and promises nothing about writes that went past the leader. */
+    public boolean ignoresWeakWrites(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
         Keyspace keyspace = keyspace(key);
         ConsistencyLevel level = level(keyspace, asked, writes);
         return !keyspace.sloppy() && (isUsual(level) || isPlain(ring.replicas(keyspace, key.token()), level));

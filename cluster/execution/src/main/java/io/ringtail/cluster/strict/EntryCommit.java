@@ -99,7 +99,9 @@ public final class EntryCommit implements ChangeSink {
         for (int i = 0; i < keys.size(); i++) {
             Key key = keys.get(i);
             boolean isOfKey = shards.isStrict(key, writes ? client.writeLevel() : client.readLevel(), writes);
-            if (client.findings().has(Finding.BLIND) && isOfKey && !shards.isPlain(key, client.writeLevel(), true)) {
+            if (client.findings().has(Finding.BLIND)
+                    && isOfKey
+                    && !shards.ignoresWeakWrites(key, client.writeLevel(), true)) {
                 // Its versions have to be above those of writes that went past the leader.
                 readLevel = shards.level(key, client.writeLevel(), true);
                 client.fetched.want(ValuePart.NONE);
@@ -173,7 +175,7 @@ public final class EntryCommit implements ChangeSink {
             commitInChunks(overlay, ending, new Chunks(leaders.at, client.writeKind(), spill));
             return;
         }
-        if (isLarge && ending.hasTrusted() && !client.findings().has(Finding.BLIND)) {
+        if (isLarge && ending.hasTrusted() && hasRead(client, changes)) {
             // No entry comes before such a write, so nobody would confirm its reads. The next run asks a quorum.
             local.stamps.layout().forEachOf(client.locks.slot(), SlotStamp::endTrust);
             throw Pause.LATER.restart();
@@ -200,6 +202,12 @@ public final class EntryCommit implements ChangeSink {
             draftedSlot = null;
             ending.group.ended();
         }
+    }
+
+    /** A blind write reads versions where it has to be above weak writes. */
+    private boolean hasRead(ClientState client, Changes changes) {
+        return !client.findings().has(Finding.BLIND)
+                || changes.hasKey(key -> local.shards().isMajorityAcrossDatacenters(key, client.writeLevel(), true));
     }
 
     private Draft draftBySlot(EntryEnding ending) {

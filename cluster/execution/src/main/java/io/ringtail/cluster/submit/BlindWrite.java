@@ -30,6 +30,9 @@ final class BlindWrite {
 
     State state = State.UNDONE;
 
+    /** At the leader: the base that the followers have to confirm for it; 0 if they need not. */
+    long trustedBase;
+
     BlindWrite(byte[] bytes) {
         this.bytes = bytes;
     }

@@ -108,7 +108,7 @@ public final class Submission {
             // Writes that went past the leader may have later versions. A read moves this node's clock above them.
             List<BlindWrite> all = List.copyOf(gathered);
             Set<BlindWrite> unread = new HashSet<>(all);
-            read(all, true, (write, _) -> unread.remove(write), () -> {
+            read(at, level, all, true, (write, _) -> unread.remove(write), () -> {
                 Part failed = new Part(0);
                 failed.failure = new Failure.Refused("too few replicas have answered");
                 all.stream().filter(unread::contains).forEach(failed::end);
@@ -176,7 +176,7 @@ public final class Submission {
                 Claim.trace(trace, node.routes().of(node.shards().of(writes.getFirst().key(at.key))));
             }
             if (leaderId == node.selfId) {
-                new SubmittedWrites(at, proposer, writes, level, group, this::answered).goOn(false);
+                new SubmittedWrites(at, proposer, writes, level, group, this::answered).begin();
             } else if (leaderId == 0 || !at.speaksWith(leaderId) || !sendAway()) {
                 answered(null);
             }
@@ -264,7 +264,7 @@ public final class Submission {
                 at.later(RETRY_MILLIS, this::retry);
                 return;
             }
-            read(unknown, false, this::judge, () -> {
+            read(at, level, unknown, false, this::judge, () -> {
                 if (writes.stream().anyMatch(write -> write.state == BlindWrite.State.DONE)) {
                     client.carriedBy(leaderId, copies);
                 }
@@ -308,8 +308,13 @@ public final class Submission {
     }
 
     /** Reads the keys of writes at their level. A write whose key cannot be read keeps its state. */
-    private void read(
-            List<BlindWrite> writes, boolean versionsOnly, BiConsumer<BlindWrite, Record> found, Runnable then) {
+    static void read(
+            ShardLoop at,
+            @Nullable ConsistencyLevel level,
+            List<BlindWrite> writes,
+            boolean versionsOnly,
+            BiConsumer<BlindWrite, Record> found,
+            Runnable then) {
         WriteGroup reads = new WriteGroup();
         reads.began();
         reads.whenDone(() -> at.later(0, then));
@@ -323,7 +328,7 @@ public final class Submission {
             };
             reads.began();
             try {
-                ConsistencyLevel asked = node.shards().level(key, level, true);
+                ConsistencyLevel asked = at.node.shards().level(key, level, true);
                 if (versionsOnly) {
                     at.quorums.readVersions(key, asked, at.loop.nanoTime(), listener);
                 } else {

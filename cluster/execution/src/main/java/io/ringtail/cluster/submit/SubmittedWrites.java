@@ -26,10 +26,13 @@ import io.ringtail.cluster.stamp.StampSource;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +107,7 @@ public final class SubmittedWrites {
         SubmittedWrites submitted =
                 new SubmittedWrites(at, proposer, writes, level, client, failure -> ahead.end(() -> usual.accept(failure)));
         submitted.answersAhead = List.of(ahead);
-        submitted.goOn(false);
+        submitted.begin();
     }
 
     /** The level that a message names; null if the name is empty. */
@@ -116,13 +119,48 @@ public final class SubmittedWrites {
         }
     }
 
+    /**
+     * A weak write that a majority must meet may have a later version than this node's clock. Where this node trusts a
+     * slot, the followers confirm that they have no such write. Elsewhere a read moves the clock above it.
+     */
+    void begin() {
+        Shards shards = node.shards();
+        if (!shards.ring.datacenters().areSeveral() || node.has(Flaw.BLIND_WRITE_UNCONFIRMED)) {
+            goOn(false);
+            return;
+        }
+        Set<BlindWrite> unread = new LinkedHashSet<>();
+        for (BlindWrite write : writes) {
+            Key key = write.key(at.key);
+            if (shards.isMajorityAcrossDatacenters(key, level, true) && !shards.ignoresWeakWrites(key, level, true)) {
+                write.trustedBase = node.hasDelegates() && shards.stamps.of(key) instanceof SlotStamp stamp
+                        ? stamp.trustedBase(write.term)
+                        : 0;
+                if (write.trustedBase == 0) {
+                    unread.add(write);
+                }
+            }
+        }
+        if (unread.isEmpty()) {
+            goOn(false);
+            return;
+        }
+        Submission.read(at, level, List.copyOf(unread), true, (write, _) -> unread.remove(write), () -> {
+            if (unread.isEmpty()) {
+                goOn(false);
+            } else {
+                endOne();
+            }
+        });
+    }
+
     private void granted() {
         at.quorums.beginTurn();
         goOn(true);
     }
 
     /** @param hasLock whether the next write has the lock of its slot */
-    void goOn(boolean hasLock) {
+    private void goOn(boolean hasLock) {
         boolean waits;
         node.store.writeLock().lock(Stripes.ANY);
         try {
@@ -161,6 +199,9 @@ public final class SubmittedWrites {
             draft.write(at.key, versioned(at.record, node.clock.tick(wallMillis)));
             if (draft.unstamped(at.key) instanceof SlotStamp stamp) {
                 draft.stamp(new StampSource.Own(stamp, write.term, 0));
+            }
+            if (write.trustedBase != 0) {
+                draft.trusted(table.seats[partition].shard(), slot, write.trustedBase);
             }
             proposer.propose(draft, new SetListener(write, table.firstId + partition));
             open++;

@@ -18,6 +18,7 @@ import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.cluster.transfer.StreamRates;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Links;
 import io.ringtail.cluster.transport.Transport;
@@ -81,11 +82,20 @@ final class CarryingNode implements AutoCloseable {
             };
             node = new ClusterNode(
                     new NodeOptions(
-                            QuorumOptions.DEFAULT, GossipOptions.DEFAULT, RepairOptions.DEFAULT, NodeClock.DEFAULT_MAX_DRIFT_MILLIS,
-                            NodeOptions.DEFAULT_STREAM_BYTES_PER_SECOND,
-                        NodeOptions.DEFAULT_HELD_ELEMENTS_MAX, ProtocolVersion.NEWEST),
+                            QuorumOptions.DEFAULT,
+                            GossipOptions.DEFAULT,
+                            RepairOptions.DEFAULT,
+                            NodeClock.DEFAULT_MAX_DRIFT_MILLIS,
+                            StreamRates.DEFAULT,
+                            NodeOptions.DEFAULT_HELD_ELEMENTS_MAX,
+                            ProtocolVersion.NEWEST),
                     new ClusterNode.Place(
-                            store, hints, new TopologyFile(files, DIRECTORY, store.nodeId()), () -> 1_700_000_000_000L, loop, transport,
+                            store,
+                            hints,
+                            new TopologyFile(files, DIRECTORY, store.nodeId()),
+                            () -> 1_700_000_000_000L,
+                            loop,
+                            transport,
                             new Links() {
                                 @Override
                                 public void members(List<Member> others) {}

@@ -211,5 +211,23 @@ public enum Flaw {
     TREE_OUTLIVES_PARTITION,
 
     /** A follower accepts what its leader has made of its own store, although the follower holds a weak write. */
-    TRUSTED_READ_UNCONFIRMED
+    TRUSTED_READ_UNCONFIRMED,
+    /** After a loss, a mere majority of the surviving replicas is a quorum. */
+    SURVIVORS_COUNT_MAJORITY,
+    /** The survivors of a loss go back to majorities without having sent each other their records. */
+    SURVIVORS_NOT_EQUALIZED,
+    /** A loss gets the very next epoch, although the lost members may have decided later ones. */
+    LOSS_WITHOUT_EPOCH_GAP,
+    /** A member that was given up as lost goes on serving when it returns. */
+    LOST_MEMBER_SERVES,
+    /** A member that was given up as lost delivers its hints when it returns. */
+    LOST_MEMBER_DELIVERS_HINTS,
+    /** A delegate has its data center store a proposal that still lacks one acceptance. */
+    DELEGATE_COMMITS_EARLY,
+    /** A replica lets a proposal be taken back although it has told a candidate of it. */
+    TOLD_ENTRY_RETRACTED,
+    /** A leader gives a plain write its version, although its quorum may hold a later weak write. */
+    BLIND_WRITE_UNCONFIRMED,
+    /** When keyspaces get other shards, the new leaders ignore the entries of the former shards. */
+    RESHARDING_UNFENCED
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ final class AskedChange implements TopologyProposer.Change {
     private final UnaryOperator<Topology> change;
     private final BinaryOperator<Topology> understood;
     private final boolean forced;
+    private final @Nullable Loss loss;
     private final Consumer<ChangeOutcome> answer;
     /** Why it could not be made when it was tried last. */
     private @Nullable String refusal;
@@ -37,6 +39,20 @@ final class AskedChange implements TopologyProposer.Change {
             BinaryOperator<Topology> understood,
             boolean forced,
             Consumer<ChangeOutcome> answer) {
+        this(change, understood, forced, null, answer);
+    }
+
+    AskedChange(Loss loss, BinaryOperator<Topology> understood, Consumer<ChangeOutcome> answer) {
+        this(loss::next, understood, true, loss, answer);
+    }
+
+    private AskedChange(
+            UnaryOperator<Topology> change,
+            BinaryOperator<Topology> understood,
+            boolean forced,
+            @Nullable Loss loss,
+            Consumer<ChangeOutcome> answer) {
+        this.loss = loss;
         this.understood = understood;
         this.change = change;
         this.forced = forced;
@@ -55,7 +71,9 @@ final class AskedChange implements TopologyProposer.Change {
             if (isOfCatalog) {
                 return next;
             }
-            if (next.epoch() != now.epoch() + 1 || next.clusterId() != now.clusterId() || Placement.differs(now, next)) {
+            if ((loss == null && next.epoch() != now.epoch() + 1)
+                    || next.clusterId() != now.clusterId()
+                    || Placement.differs(now, next)) {
                 throw new IllegalArgumentException("the change would move data, or is not one to the next epoch");
             }
             if (!forced) {
@@ -74,6 +92,15 @@ final class AskedChange implements TopologyProposer.Change {
     @Override
     public boolean hidesData(Topology now, Topology next) {
         return Placement.differs(now, next) || (!forced && Placement.replicationDiffers(now, next));
+    }
+
+    @Override
+    public boolean isQuorum(Topology now, LongPredicate hasGranted) {
+        return now.electorate().isQuorum(hasGranted) || (loss != null && loss.haveAllSurvivorsGranted(now, hasGranted));
+    }
+
+    boolean isLoss() {
+        return loss != null;
     }
 
     void refuse(String reason) {

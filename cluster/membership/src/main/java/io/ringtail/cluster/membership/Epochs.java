@@ -1,5 +1,6 @@
 package io.ringtail.cluster.membership;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
@@ -42,7 +43,7 @@ final class Epochs {
 
     private volatile @Nullable TopologyAcceptor acceptor;
     private volatile @Nullable Ring ring;
-    private final RingAhead ahead = new RingAhead();
+    private final RingAhead ahead;
     /** The last that listeners were told of. */
     private @Nullable Ring toldRing;
 
@@ -60,6 +61,7 @@ final class Epochs {
         this.listener = listener;
         this.published = published;
         self = settings.self().id();
+        ahead = new RingAhead(settings.flaws());
         this.exchange = new EpochExchange(surroundings, listener, this::learn);
     }
 
@@ -213,6 +215,9 @@ final class Epochs {
         if (current == null || isStopped) {
             return;
         }
+        if (settings.flaws().contains(Flaw.LOST_MEMBER_SERVES) && topology.shutsOut(self)) {
+            return;
+        }
         if (current.learn(topology)) {
             publish(topology);
         }
@@ -232,15 +237,17 @@ final class Epochs {
         Ring now = ahead.of(topology);
         beforeRing.accept(now);
         ring = now;
+        List<Long> lost = topology.transition().lostIds();
         // At the address of the member that this node replaces, it would reach itself.
         surroundings
                 .links()
                 .members(topology.members().stream()
                         .filter(member -> member.id() != self && !member.isNamesakeOf(settings.self()))
+                        .filter(member -> !lost.contains(self) && !lost.contains(member.id()))
                         .toList());
         listener.epochBegan(now.topology());
         published.run();
-        if (topology.indexOf(self) < 0) {
+        if (topology.shutsOut(self)) {
             listener.forgotten(topology);
         }
         keep();

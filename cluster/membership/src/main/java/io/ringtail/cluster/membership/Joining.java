@@ -149,7 +149,7 @@ final class Joining implements Meeting.Host {
     void meet(Seed other, Consumer<ChangeOutcome> answer) {
         TopologyAcceptor current = epochs.acceptor();
         String reason =
-                current == null || epochs.isStopped() || current.decided().indexOf(self) < 0
+                current == null || epochs.isStopped() || current.decided().shutsOut(self)
                         ? "this node is not a member of a cluster: it waits to be let into one, or was removed from it"
                         : meeting != null
                                 ? "this node is meeting another already"

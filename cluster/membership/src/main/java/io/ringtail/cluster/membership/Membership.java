@@ -11,6 +11,7 @@ import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transport.ReplyPath;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +158,7 @@ public final class Membership {
                 boolean isMember = current != null
                         && !epochs.isStopped()
                         && !joining.isUnderWay()
-                        && current.decided().indexOf(self) >= 0;
+                        && !current.decided().shutsOut(self);
                 changes.admission().request(from, body, current != null && isMember ? current.decided() : null);
             }
             case INVITE -> joining.invited(from, body);
@@ -204,6 +205,11 @@ public final class Membership {
     /** Removes a member that owns nothing; one that is none is removed already. */
     public void forget(long memberId, Consumer<ChangeOutcome> answer) {
         propose(now -> AskedChange.without(now, memberId), false, answer);
+    }
+
+    /** Gives members up with their data. That needs a quorum, or else all other voters: see {@link Loss}. */
+    public void lose(Set<Long> memberIds, Consumer<ChangeOutcome> answer) {
+        changes.lose(memberIds, answer);
     }
 
     /** Makes this member a cluster of its own, with its data and keyspaces. */

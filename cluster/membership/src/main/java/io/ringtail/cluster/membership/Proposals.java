@@ -34,6 +34,7 @@ final class Proposals {
     private final MessageWriter writer = new MessageWriter();
     private boolean isRunning;
     private boolean isStopped;
+    private @Nullable TopologyProposer latest;
 
     Proposals(long self, Surroundings surroundings, Set<Flaw> flaws, Epochs epochs) {
         this.self = self;
@@ -49,6 +50,13 @@ final class Proposals {
     /** Sends nothing any more, and calls nobody. */
     void stop() {
         isStopped = true;
+    }
+
+    /** Has the running proposal begin no further ballot, because an urgent one waits. */
+    void giveWay() {
+        if (latest != null) {
+            latest.giveWay();
+        }
     }
 
     /** Makes a change; none may be running. {@code ended} is never called from within. */
@@ -79,6 +87,7 @@ final class Proposals {
 
         void start() {
             if (!isStopped) {
+                latest = proposer;
                 proposer.start();
             }
         }
@@ -173,7 +182,7 @@ final class Proposals {
                 case TopologyProposer.Outcome.NoMajority noMajority -> false;
                 case TopologyProposer.Outcome.DiskFailed failed -> false;
             };
-            if (again && number < MAX_RUNS && acceptor.decided().indexOf(self) >= 0) {
+            if (again && number < MAX_RUNS && !acceptor.decided().shutsOut(self)) {
                 new Run(acceptor, change, ended, number + 1).start();
             } else {
                 isRunning = false;

@@ -22,7 +22,7 @@ final class Succession {
     static Transition of(Topology now, Topology next) {
         Transition transition = next.transition();
         for (Transition.Departure departure : now.transition().departures()) {
-            if (isToNamesake(departure, now) && hasMovedAway(departure, now, next)) {
+            if (!departure.isLost() && isToNamesake(departure, now) && hasMovedAway(departure, now, next)) {
                 transition = transition.withoutDeparture(departure.memberId());
             }
         }

@@ -3,6 +3,7 @@ package io.ringtail.cluster.membership;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyAcceptor;
 import io.ringtail.cluster.register.TopologyProposer;
+import io.ringtail.cluster.topology.DatacenterChanges;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -31,12 +33,6 @@ final class TopologyChanges {
 
     private static final int THAW_MILLIS = 1_000;
     private static final int OWN_UPDATE_MILLIS = 1_000;
-
-    /**
-     * After a secession the old cluster may have gone on unseen. Its requests that are still under way must be
-     * stale here, so the new epoch is far beyond its epochs.
-     */
-    private static final long EPOCHS_SKIPPED = 1_000_000;
 
     private final MembershipSettings settings;
     private final Surroundings surroundings;
@@ -107,10 +103,22 @@ final class TopologyChanges {
     }
 
     void propose(UnaryOperator<Topology> change, boolean forced, Consumer<ChangeOutcome> answer) {
-        AskedChange asked = new AskedChange(change, this::understood, forced, answer);
+        ask(new AskedChange(change, this::understood, forced, answer));
+    }
+
+    void lose(Set<Long> memberIds, Consumer<ChangeOutcome> answer) {
+        ask(new AskedChange(new Loss(memberIds, settings.flaws()), this::understood, answer));
+        proposals.giveWay();
+    }
+
+    private void ask(AskedChange asked) {
         boolean isMember = epochs.acceptor() != null && !epochs.isStopped() && !isJoining.getAsBoolean();
         if (isMember && changes.size() < Membership.MAX_CHANGES) {
-            changes.add(asked);
+            if (asked.isLoss()) {
+                changes.addFirst(asked);
+            } else {
+                changes.add(asked);
+            }
             surroundings.loop().execute(this::proceed);
         } else {
             String reason = isMember
@@ -125,7 +133,7 @@ final class TopologyChanges {
         if (current == null
                 || epochs.isStopped()
                 || isJoining.getAsBoolean()
-                || current.decided().indexOf(self) < 0) {
+                || current.decided().shutsOut(self)) {
             return new ChangeOutcome.Refused("this node is not a member of a cluster");
         }
         Topology own = seceded(current.decided());
@@ -152,7 +160,7 @@ final class TopologyChanges {
         return new Topology(
                         surroundings.random().nextLong(1, Long.MAX_VALUE),
                         old.clusterName(),
-                        old.epoch() + EPOCHS_SKIPPED,
+                        old.epoch() + DatacenterChanges.EPOCHS_SKIPPED,
                         List.of(survivor),
                         new int[old.partitions()],
                         old.keyspaces())
@@ -189,11 +197,14 @@ final class TopologyChanges {
                 || epochs.isStopped()
                 || isJoining.getAsBoolean()
                 || proposals.isRunning()
-                || current.decided().indexOf(self) < 0) {
+                || current.decided().shutsOut(self)) {
             return;
         }
         long now = surroundings.loop().nanoTime();
-        if (epochs.isFrozen() && wasFrozen && now - thawAtNanos >= 0) {
+        if (!changes.isEmpty() && changes.element().isLoss()) {
+            // Nothing else may find a quorum before it.
+            run(current, changes.remove());
+        } else if (epochs.isFrozen() && wasFrozen && now - thawAtNanos >= 0) {
             thawAtNanos = now + surroundings.nanosAndAsManyAtRandom(THAW_MILLIS);
             if (isThawedAlone(current)) {
                 surroundings.loop().execute(this::proceed);
@@ -203,15 +214,18 @@ final class TopologyChanges {
         } else if (!joins.isEmpty() && !isBatchUnderWay) {
             proposals.run(current, joins, outcome -> joinsConcluded(outcome, current));
         } else if (!changes.isEmpty()) {
-            AskedChange asked = changes.remove();
-            proposals.run(current, asked, outcome -> {
-                asked.answer(outcome, current.decided());
-                concluded(outcome, current);
-            });
+            run(current, changes.remove());
         } else if (shareWish.isDue(current.decided(), now)) {
             shareWish.asked(now);
             proposals.run(current, joins, outcome -> joinsConcluded(outcome, current));
         }
+    }
+
+    private void run(TopologyAcceptor current, AskedChange asked) {
+        proposals.run(current, asked, outcome -> {
+            asked.answer(outcome, current.decided());
+            concluded(outcome, current);
+        });
     }
 
     /**
@@ -249,7 +263,7 @@ final class TopologyChanges {
         if (outcome instanceof TopologyProposer.Outcome.DiskFailed failed) {
             listener.topologyFileFailed(failed.cause());
         }
-        if (current.decided().indexOf(self) < 0) {
+        if (current.decided().shutsOut(self)) {
             joins.putOff();
         }
         surroundings.loop().execute(this::proceed);

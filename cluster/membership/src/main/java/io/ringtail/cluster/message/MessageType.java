@@ -123,7 +123,12 @@ public enum MessageType {
 
     /** Up to when a member may have forgotten deletions. */
     HORIZON(84),
-    HORIZON_REPLY(85);
+    HORIZON_REPLY(85),
+    /** A proposal for the replicas of the receiver's data center. Answered with a {@link #PROPOSE_REPLY} for each. */
+    DELEGATE(86),
+    /** A proposal has found no majority: its holders drop it, so that its commands can run again. */
+    RETRACT(88),
+    RETRACT_REPLY(89);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

@@ -123,6 +123,12 @@ public final class ProtocolVersion {
     /** From which on the handshake names loops, so that answers may come over the answering loop's own link. */
     public static final int PAIRED_LINKS = 14;
 
+    /** From which on a topology may have homes and lost members. */
+    public static final int HOMES_AND_LOSSES = 14;
+
+    /** From which on a replica passes proposals and handed-over partitions on within its data center. */
+    public static final int DELEGATES = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

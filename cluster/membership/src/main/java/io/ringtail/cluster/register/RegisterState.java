@@ -20,7 +20,7 @@ public record RegisterState(
             throw new IllegalArgumentException("accepted in " + acceptedBallot + ", promised " + promised);
         }
         if (accepted != null
-                && (accepted.revision() != decided.revision() + 1 || accepted.clusterId() != decided.clusterId())) {
+                && (!accepted.mayFollow(decided.revision()) || accepted.clusterId() != decided.clusterId())) {
             throw new IllegalArgumentException("accepted " + accepted + " after " + decided);
         }
     }

@@ -147,7 +147,7 @@ public final class TopologyAcceptor {
         if (objection != null) {
             return objection;
         }
-        if (value.revision() != revision + 1
+        if (!value.mayFollow(revision)
                 || value.clusterId() != clusterId
                 || !value.clusterName().equals(state.decided().clusterName())
                 || (Placement.differs(state.decided(), value) && !isFrozen)) {
@@ -168,7 +168,7 @@ public final class TopologyAcceptor {
         if (revision > decided.revision()) {
             return Vote.of(Vote.Status.OLDER, decided.revision(), state.promised());
         }
-        if (decided.indexOf(self) < 0 || decided.indexOf(ballot.memberId()) < 0) {
+        if (decided.shutsOut(self) || decided.shutsOut(ballot.memberId())) {
             return Vote.of(Vote.Status.STRANGER, revision, state.promised());
         }
         return ballot.isBefore(state.promised()) ? Vote.of(Vote.Status.REFUSED, revision, state.promised()) : null;
@@ -181,6 +181,10 @@ public final class TopologyAcceptor {
      */
     public boolean learn(Topology topology) {
         if (topology.clusterId() != state.decided().clusterId() || topology.revision() <= state.decided().revision()) {
+            return false;
+        }
+        if (!state.decided().transition().lostIds().stream().allMatch(topology::shutsOut)) {
+            // The lost members have decided it among themselves.
             return false;
         }
         isKept = false;

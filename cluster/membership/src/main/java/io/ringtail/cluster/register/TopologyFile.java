@@ -68,8 +68,10 @@ public final class TopologyFile {
      * @throws CorruptionException when the file is damaged
      */
     public static boolean tellsOfRemoval(FileSystem files, Path directory) throws IOException {
-        return new TopologyFile(files, directory, 0).file.read(TopologyFile::readState)
-                .filter(content -> content.value().decided().indexOf(content.memberId()) < 0)
+        return new TopologyFile(files, directory, 0)
+                .file
+                .read(TopologyFile::readState)
+                .filter(content -> content.value().decided().shutsOut(content.memberId()))
                 .isPresent();
     }
 

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,11 @@ public final class TopologyProposer {
         /** Whether that hides what was written before, so that it may be made only when no member holds anything. */
         default boolean hidesData(Topology now, Topology next) {
             return Placement.differs(now, next);
+        }
+
+        /** Whether the members that pass the test can decide the epoch after {@code now}. */
+        default boolean isQuorum(Topology now, LongPredicate hasGranted) {
+            return now.electorate().isQuorum(hasGranted);
         }
     }
 
@@ -161,6 +167,14 @@ public final class TopologyProposer {
     public void retry() {
         if (phase == Phase.PAUSE) {
             begin();
+        }
+    }
+
+    /** Begins no further ballot. */
+    public void giveWay() {
+        ballots = MAX_BALLOTS;
+        if (phase == Phase.PAUSE) {
+            pauseOrGiveUp();
         }
     }
 
@@ -259,7 +273,7 @@ public final class TopologyProposer {
     }
 
     private boolean hasQuorum() {
-        return needsQuorum ? base.electorate().isQuorum(granted::containsKey) : !granted.isEmpty();
+        return needsQuorum ? change.isQuorum(base, granted::containsKey) : !granted.isEmpty();
     }
 
     private void advance() {
@@ -332,7 +346,10 @@ public final class TopologyProposer {
     }
 
     private Topology sameAgain() {
-        return base.next(base.members(), base.owners(), base.keyspaces()).withOnlyOwnersVoting(base.onlyOwnersVote());
+        return base.next(base.members(), base.owners(), base.keyspaces())
+                .withCatalog(base.catalog())
+                .withShardsEpoch(base.shardsEpoch())
+                .withOnlyOwnersVoting(base.onlyOwnersVote());
     }
 
     private void askToFreeze() {

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Keyspaces that have the same replicas in every partition. They share their leaders and their stamps. Immutable.
+ * Keyspaces that have the same replicas in every partition, and the same home. They share their leaders and their
+ * stamps. Immutable.
  *
  * @param keyspaces in the order of the topology
  * @param replicas by partition
@@ -22,7 +23,7 @@ public record AlikeKeyspaces(List<Keyspace> keyspaces, List<ReplicaSet> replicas
             List<ReplicaSet> sets = IntStream.range(0, ring.topology().partitions())
                     .mapToObj(partition -> ring.replicasOf(keyspace, partition))
                     .toList();
-            List<Object> name = List.of(keyspace.replication(), sets);
+            List<Object> name = List.of(keyspace.replication(), keyspace.home(), sets);
             groups.computeIfAbsent(name, _ -> new AlikeKeyspaces(new ArrayList<>(), sets))
                     .keyspaces
                     .add(keyspace);

@@ -4,6 +4,7 @@ import io.ringtail.cluster.topology.Topology;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -12,15 +13,14 @@ import java.util.stream.IntStream;
 public final class LeaderOrder {
     private LeaderOrder() {}
 
-    /**
-     * @param replicas by partition
-     * @return by partition, indexes into the topology's members
-     */
-    public static List<List<Integer>> of(Ring ring, List<ReplicaSet> replicas) {
+    /** By partition, indexes into the topology's members. The replicas in the keyspaces' home come first. */
+    public static List<List<Integer>> of(Ring ring, AlikeKeyspaces alike) {
+        List<ReplicaSet> replicas = alike.replicas();
+        List<String> home = alike.keyspaces().getFirst().home();
         IdentityHashMap<ReplicaSet, List<Integer>> members = new IdentityHashMap<>();
         List<List<Integer>> orders = new ArrayList<>(replicas.size());
         for (ReplicaSet set : replicas) {
-            orders.add(new ArrayList<>(members.computeIfAbsent(set, LeaderOrder::membersOf)));
+            orders.add(new ArrayList<>(members.computeIfAbsent(set, _ -> membersOf(ring, set, home))));
         }
         if (ring.topology().hasTeams()) {
             splitAmongFollowers(ring, replicas, orders);
@@ -30,8 +30,14 @@ public final class LeaderOrder {
         return orders;
     }
 
-    private static List<Integer> membersOf(ReplicaSet set) {
-        return Arrays.stream(set.preference(), 0, set.count()).boxed().toList();
+    private static List<Integer> membersOf(Ring ring, ReplicaSet set, List<String> home) {
+        List<Integer> members = new ArrayList<>(
+                Arrays.stream(set.preference(), 0, set.count()).boxed().toList());
+        members.subList(0, set.countBefore()).sort(Comparator.comparingInt(member -> {
+            int place = home.indexOf(ring.topology().members().get(member).datacenter());
+            return place < 0 ? home.size() : place;
+        }));
+        return members;
     }
 
     /** The owner leads. When it is down, each of its near followers leads an equal run of its partitions. */

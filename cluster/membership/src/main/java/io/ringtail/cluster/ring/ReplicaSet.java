@@ -3,6 +3,7 @@ package io.ringtail.cluster.ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * know only the new ones. Nodes that are one epoch apart may work beside each other. With three replicas of which one
  * changes, a majority is three of four: one may fail, as at any other time. (Counting both sets separately would
  * tolerate a little more, but needs two sets of counters in every operation.)
+ *
+ * <p><b>After a loss</b>, the lost members are in no list. Of six replicas, three lost ones and a single survivor may
+ * have been the majority of a write. So a majority is raised to half of the former replicas, which meets every former
+ * majority, or to all survivors if they are fewer. It falls again with a hand-over in which all survivors receive.
  */
 public final class ReplicaSet {
     private static final int[] NOBODY = new int[0];
@@ -29,6 +34,11 @@ public final class ReplicaSet {
     private final int count;
     private final int before;
     private final int after;
+
+    /** The least majority of either side; 0 unless some of its replicas are lost. */
+    private final int majorityMinBefore;
+
+    private final int majorityMinAfter;
     /** The members of after; null when those are the same. */
     private final int @Nullable [] membersAfter;
     /** Members that are to be sent what others hold. */
@@ -40,17 +50,16 @@ public final class ReplicaSet {
      * @param index see {@link #index}
      * @param preference members as indexes into the topology's
      * @param count how many of the first are replicas, of before or of after
-     * @param before how many are of before: the first ones
-     * @param after how many are of after, wherever they are
-     * @param membersAfter those; null when they are the replicas of before
+     * @param before its replicas are the first ones
+     * @param membersAfter the replicas of after; null when they are the replicas of before
      * @param receivers see {@link #receivers}
      */
     private ReplicaSet(
             int index,
             int[] preference,
             int count,
-            int before,
-            int after,
+            Listed before,
+            Listed after,
             int @Nullable [] membersAfter,
             int[] receivers,
             @Nullable DatacenterQuorums byDatacenter) {
@@ -58,16 +67,33 @@ public final class ReplicaSet {
         this.byDatacenter = byDatacenter;
         this.preference = preference;
         this.count = count;
-        this.before = before;
-        this.after = after;
+        this.before = before.replicas;
+        this.after = after.replicas;
+        this.majorityMinBefore = before.majorityMin;
+        this.majorityMinAfter = after.majorityMin;
         this.membersAfter = membersAfter;
         this.receivers = receivers;
     }
 
     /** A preference list, the first ones of which are replicas. */
-    record Listed(int[] preference, int replicas) {
+    record Listed(int[] preference, int replicas, int majorityMin) {
+        /** Without the lost members, whose places no fallback takes. */
+        Listed without(BitSet lost) {
+            int survivors = (int) Arrays.stream(preference, 0, replicas)
+                    .filter(member -> !lost.get(member))
+                    .count();
+            return new Listed(
+                    Arrays.stream(preference)
+                            .filter(member -> !lost.get(member))
+                            .toArray(),
+                    survivors,
+                    survivors == replicas ? 0 : Math.min(survivors, Math.ceilDiv(replicas, 2)));
+        }
+
         boolean isSameAs(Listed other) {
-            return replicas == other.replicas && Arrays.equals(preference, other.preference);
+            return replicas == other.replicas
+                    && majorityMin == other.majorityMin
+                    && Arrays.equals(preference, other.preference);
         }
 
         int[] replicaMembers() {
@@ -86,9 +112,11 @@ public final class ReplicaSet {
 
         /** Of a partition that has one list, or is handed over and has two. */
         ReplicaSet of(Listed before, Listed after, boolean allReceive) {
-            List<Integer> content = new ArrayList<>(2 + before.preference.length + after.preference.length);
+            List<Integer> content = new ArrayList<>(4 + before.preference.length + after.preference.length);
             content.add(before.replicas);
             content.add(after.replicas);
+            content.add(before.majorityMin);
+            content.add(after.majorityMin);
             for (int member : before.preference) {
                 content.add(member);
             }
@@ -116,7 +144,14 @@ public final class ReplicaSet {
         int count = list.replicas();
         int[] preference = list.preference();
         return new ReplicaSet(
-                index, preference, count, count, count, null, NOBODY, byDatacenter(quorums, preference, count, count, list.replicaMembers()));
+                index,
+                preference,
+                count,
+                list,
+                list,
+                null,
+                NOBODY,
+                byDatacenter(quorums, preference, count, count, list.replicaMembers()));
     }
 
     private static @Nullable DatacenterQuorums byDatacenter(
@@ -143,8 +178,8 @@ public final class ReplicaSet {
                 index,
                 Arrays.copyOf(joint, size),
                 count,
-                before,
-                after,
+                listBefore,
+                listAfter,
                 listAfter.replicaMembers(),
                 receivers,
                 byDatacenter(quorums, joint, count, before, listAfter.replicaMembers()));
@@ -199,6 +234,10 @@ public final class ReplicaSet {
      * @param datacenter that is the local one, where members are in several
      */
     public Requirement requirement(ConsistencyLevel level, int datacenter) {
+        if (level.scope() == ConsistencyLevel.Scope.EACH && majorityMinBefore > before / 2 + 1) {
+            // A majority of each surviving data center is too little to meet the former majorities.
+            return Requirement.ofAll(count, count);
+        }
         DatacenterQuorums several = byDatacenter;
         return several == null || level.scope() == ConsistencyLevel.Scope.ALL
                 ? Requirement.ofAll(count, required(level))
@@ -210,8 +249,20 @@ public final class ReplicaSet {
      * nobody, who could not hold anything: it is one at least.
      */
     public int required(ConsistencyLevel level) {
-        int ofBoth = Math.max(count - before + level.required(before), count - after + level.required(after));
+        int ofBoth = Math.max(
+                count - before + required(level, before, majorityMinBefore),
+                count - after + required(level, after, majorityMinAfter));
         return Math.max(1, ofBoth);
+    }
+
+    private static int required(ConsistencyLevel level, int replicas, int majorityMin) {
+        int asked = level.required(replicas);
+        return 2 * asked > replicas ? Math.max(asked, majorityMin) : asked;
+    }
+
+    /** How many of the replicas of before are sure to have all writes from before a loss; 0 if none is lost. */
+    public int survivorsNeeded() {
+        return majorityMinBefore;
     }
 
     /** Whether a level asks for more than half of all replicas, wherever its client is. */

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.ring;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.topology.DatacenterRing;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Replication;
@@ -8,11 +9,13 @@ import io.ringtail.cluster.topology.Transition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The ring of one epoch: for each partition the members in order of preference, the first N of them its replicas, those
@@ -90,16 +93,22 @@ public final class Ring {
         ReplicaSet[] byPartition = new ReplicaSet[before.ofAll().length];
         for (int partition = 0; partition < byPartition.length; partition++) {
             ReplicaSet.Listed old = before.list(replication, partition);
-            byPartition[partition] = sets.of(old, before == after ? old : after.list(next, partition), allReceive);
+            boolean equalizes = old.majorityMin() > 0 && !before.flaws.contains(Flaw.SURVIVORS_NOT_EQUALIZED);
+            byPartition[partition] =
+                    sets.of(old, before == after ? old : after.list(next, partition), allReceive || equalizes);
         }
         return byPartition;
     }
 
     public static Ring of(Topology topology) {
-        Preferences now = new Preferences(topology);
+        return of(topology, Set.of());
+    }
+
+    static Ring of(Topology topology, Set<Flaw> flaws) {
+        Preferences now = new Preferences(topology, flaws);
         Transition transition = topology.transition();
         Preferences after = transition.isMoving()
-                ? new Preferences(transition.recounts() ? topology : topology.nextHandedOver())
+                ? new Preferences(transition.recounts() ? topology : topology.nextHandedOver(), flaws)
                 : now;
         return new Ring(topology, now, after);
     }
@@ -119,7 +128,7 @@ public final class Ring {
 
     /**
      * Members, as indexes into the topology's, in order of preference for a partition as it is owned now, whatever is
-     * under way. Not to be changed.
+     * under way. Lost members keep their places. Not to be changed.
      */
     public int[] preferenceOf(int partition) {
         return preferences[partition];
@@ -250,8 +259,12 @@ public final class Ring {
 
         private final int[][] ofAll;
         private final Map<String, int[][]> byDatacenter = new HashMap<>();
+        private final BitSet lost = new BitSet();
+        private final Set<Flaw> flaws;
 
-        Preferences(Topology topology) {
+        Preferences(Topology topology, Set<Flaw> flaws) {
+            this.flaws = flaws;
+            topology.transition().lostIds().forEach(id -> lost.set(topology.indexOf(id)));
             ofAll = topology.preferences("");
             for (DatacenterRing ring : topology.datacenterRings()) {
                 byDatacenter.put(ring.datacenter(), topology.preferences(ring.datacenter()));
@@ -264,9 +277,17 @@ public final class Ring {
         }
 
         ReplicaSet.Listed list(Replication replication, int partition) {
+            ReplicaSet.Listed all = listWithLost(replication, partition);
+            ReplicaSet.Listed left = lost.isEmpty() ? all : all.without(lost);
+            return flaws.contains(Flaw.SURVIVORS_COUNT_MAJORITY)
+                    ? new ReplicaSet.Listed(left.preference(), left.replicas(), Math.min(1, left.majorityMin()))
+                    : left;
+        }
+
+        private ReplicaSet.Listed listWithLost(Replication replication, int partition) {
             if (!replication.isPerDatacenter()) {
                 int[] preference = ofAll[partition];
-                return new ReplicaSet.Listed(preference, Math.min(replication.count(), preference.length));
+                return new ReplicaSet.Listed(preference, Math.min(replication.count(), preference.length), 0);
             }
             List<Replication.Share> shares = replication.shares();
             List<int[]> lists = new ArrayList<>();
@@ -288,7 +309,7 @@ public final class Ring {
                 System.arraycopy(lists.get(i), counts[i], joined, size, more);
                 size += more;
             }
-            return new ReplicaSet.Listed(Arrays.copyOf(joined, size), replicas);
+            return new ReplicaSet.Listed(Arrays.copyOf(joined, size), replicas, 0);
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.ringtail.cluster.ring;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.topology.Topology;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +12,12 @@ import org.jspecify.annotations.Nullable;
  * all are still in the one before. Confined to one thread.
  */
 public final class RingAhead {
+    private final Set<Flaw> flaws;
     private @Nullable Ring made;
+
+    public RingAhead(Set<Flaw> flaws) {
+        this.flaws = flaws;
+    }
 
     /** Has the ring of what may be decided soon. */
     public void prepare(Topology proposed) {
@@ -22,7 +29,7 @@ public final class RingAhead {
         Topology topology = decided.withCatalog(ReaderCatalog.EMPTY);
         Ring known = made;
         if (known == null || !known.topology().equals(topology)) {
-            known = Ring.of(topology);
+            known = Ring.of(topology, flaws);
             made = known;
         }
         return known;

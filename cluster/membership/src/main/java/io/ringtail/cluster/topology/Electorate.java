@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
  *
  * <ol>
  *   <li>The <i>voters</i> are the owners if the topology {@linkplain Topology#onlyOwnersVote says so}, and otherwise
- *       all members.
+ *       all members. Lost members never vote.
  *   <li>More than half of the voters are a quorum.
  *   <li>Exactly half of the voters are a quorum if they include most of the <i>tie-breakers</i>. These are the owners,
  *       without those that leave and have no successor.
@@ -42,7 +42,10 @@ public final class Electorate {
     Electorate(Topology topology) {
         Map<Long, Long> successors = new HashMap<>();
         topology.transition().departures().forEach(each -> successors.put(each.memberId(), each.successor()));
-        List<Long> members = topology.members().stream().map(Member::id).toList();
+        List<Long> members = topology.members().stream()
+                .map(Member::id)
+                .filter(id -> !topology.shutsOut(id))
+                .toList();
         Set<Long> owning = owning(topology);
         Set<Long> counted = new HashSet<>();
         List<Long> owners = members.stream()
@@ -78,6 +81,10 @@ public final class Electorate {
         return 2 * count > voters.size()
                 || (2 * count == voters.size()
                         && 2 * tieBreakers.stream().filter(isAmong::test).count() > tieBreakers.size());
+    }
+
+    public List<Long> voters() {
+        return voters;
     }
 
     /** Whether most owners could be outvoted, or lack a quorum, if all members voted. */

@@ -1,6 +1,8 @@
 package io.ringtail.cluster.topology;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
 
 /**
  * How keys of one prefix are kept, shared by the whole cluster. Immutable.
@@ -12,6 +14,7 @@ import java.nio.charset.StandardCharsets;
  * @param sloppy whether healthy nodes stand in for replicas that are down, and count
  * @param conflict what becomes of writes that had not seen each other
  * @param quotaBytes of one copy of its keys and values, beyond which writes that add are refused; 0 for no quota
+ * @param home the data centers in which its leaders stay while they can, the preferred one first; empty for any
  */
 public record Keyspace(
         String prefix,
@@ -21,13 +24,21 @@ public record Keyspace(
         boolean sloppy,
         ConflictPolicy conflict,
         Eviction eviction,
-        long quotaBytes) {
+        long quotaBytes,
+        List<String> home) {
     public static final int MAX_REPLICATION_FACTOR = 15;
     public static final int MAX_PREFIX_SIZE = 255;
 
     public static final Keyspace DEFAULT = new Keyspace("", 3, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
 
     public Keyspace {
+        home = List.copyOf(home);
+        if (home.size() > MAX_REPLICATION_FACTOR
+                || Set.copyOf(home).size() < home.size()
+                || !home.stream().allMatch(name -> !name.isEmpty() && Replication.isDatacenterName(name))) {
+            throw new IllegalArgumentException(
+                    "a home is up to " + MAX_REPLICATION_FACTOR + " different data centers, as in dc1,dc2");
+        }
         if (quotaBytes < 0) {
             throw new IllegalArgumentException("quota is " + quotaBytes);
         }
@@ -39,7 +50,7 @@ public record Keyspace(
         }
     }
 
-    /** One without a quota. */
+    /** One without a quota or a home. */
     public Keyspace(
             String prefix,
             Replication replication,
@@ -48,7 +59,7 @@ public record Keyspace(
             boolean sloppy,
             ConflictPolicy conflict,
             Eviction eviction) {
-        this(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, 0);
+        this(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, 0, List.of());
     }
 
     /** One that evicts nothing. */
@@ -89,14 +100,27 @@ public record Keyspace(
     }
 
     public Keyspace withQuota(long bytes) {
-        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, bytes);
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, bytes, home);
+    }
+
+    public boolean hasHome() {
+        return !home.isEmpty();
+    }
+
+    public Keyspace withHome(List<String> other) {
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, quotaBytes, other);
+    }
+
+    /** Whether the keys of both have the same replicas and leaders. */
+    public boolean sharesShardsWith(Keyspace other) {
+        return replication.equals(other.replication) && home.equals(other.home);
     }
 
     public Keyspace withEviction(Eviction other) {
-        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, other, quotaBytes);
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, other, quotaBytes, home);
     }
 
     public Keyspace withReplication(Replication other) {
-        return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict, eviction, quotaBytes);
+        return new Keyspace(prefix, other, readLevel, writeLevel, sloppy, conflict, eviction, quotaBytes, home);
     }
 }

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.topology;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
@@ -36,6 +37,7 @@ public final class KeyspaceSyntax {
         ConsistencyLevel writeLevel = defaults.writeLevel();
         boolean sloppy = defaults.sloppy();
         ConflictPolicy conflict = defaults.conflict();
+        List<String> home = defaults.home();
         // A quota is for one keyspace, so no other keyspace inherits it.
         long quotaBytes = prefix.equals(defaults.prefix()) ? defaults.quotaBytes() : 0;
         String size = null;
@@ -56,18 +58,20 @@ public final class KeyspaceSyntax {
                 case "quorum" -> sloppy = sloppy(words[0], value);
                 case "read-consistency" -> readLevel = read(where, value, ConsistencyLevel::of);
                 case "write-consistency" -> writeLevel = read(where, value, ConsistencyLevel::of);
+                case "home" -> home = value.equals(EMPTY_PREFIX) ? List.of() : List.of(value.split(",", -1));
                 case "maxmemory" -> size = value;
                 case "maxmemory-policy" -> policy = value;
                 case "quota" -> quotaBytes = Eviction.bytes(name, value);
                 case "conflict" -> conflict = read(where, value, ConflictPolicy::of);
-                default -> throw new IllegalArgumentException(where + "'" + words[i]
-                        + "' is none of replication-factor quorum read-consistency write-consistency conflict"
-                        + " maxmemory maxmemory-policy quota");
+                default ->
+                    throw new IllegalArgumentException(where + "'" + words[i]
+                            + "' is none of replication-factor quorum read-consistency write-consistency conflict"
+                            + " maxmemory maxmemory-policy quota home");
             }
         }
         // No keyspace becomes a cache because another one is.
         Eviction eviction = (prefix.equals(defaults.prefix()) ? defaults.eviction() : Eviction.NONE).with(size, policy);
-        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, quotaBytes);
+        return new Keyspace(prefix, replication, readLevel, writeLevel, sloppy, conflict, eviction, quotaBytes, home);
     }
 
     /** Reads only the prefix. */

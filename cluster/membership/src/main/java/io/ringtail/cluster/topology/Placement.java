@@ -171,10 +171,30 @@ public final class Placement {
 
     /** The keyspace of a key, or of the keys with a prefix. */
     public static Keyspace keyspace(Topology topology, String key) {
-        return topology.keyspaces().stream()
+        return keyspace(topology.keyspaces(), key);
+    }
+
+    public static Keyspace keyspace(List<Keyspace> keyspaces, String key) {
+        return keyspaces.stream()
                 .filter(keyspace -> key.startsWith(keyspace.prefix()))
                 .max(Comparator.comparingInt(keyspace -> keyspace.prefix().length()))
                 .orElseThrow();
+    }
+
+    /** Whether some key has another shard. Shards are named after the first of the keyspaces that share them. */
+    public static boolean reshards(Topology from, Topology to) {
+        return !from.keyspaces().equals(to.keyspaces())
+                && Stream.concat(from.keyspaces().stream(), to.keyspaces().stream())
+                        .map(Keyspace::prefix)
+                        .anyMatch(prefix -> !shardName(from, prefix).equals(shardName(to, prefix)));
+    }
+
+    private static String shardName(Topology topology, String key) {
+        return topology.keyspaces().stream()
+                .filter(keyspace(topology, key)::sharesShardsWith)
+                .findFirst()
+                .orElseThrow()
+                .prefix();
     }
 
     /** Whether each member holds every key, so that any layout can be reached without a copy. */

@@ -3,6 +3,7 @@ package io.ringtail.cluster.topology;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Gives keys that are there another number of replicas, in three epochs. Pure functions.
@@ -51,11 +52,29 @@ public final class Recount {
         return topology.keyspaces().stream().anyMatch(keyspace -> keyspace.replication().change() != null);
     }
 
-    /** Whether there is a change to begin, after which every key has a replica. */
+    /** Whether there is a change to begin, after which every key has a replica, also in each new data center. */
     public static boolean canBegin(Topology topology) {
-        return isPlanned(topology) && topology.keyspaces().stream()
-                .map(Keyspace::replication)
-                .noneMatch(each -> each.change() != null && Placement.replicas(topology, each.wanted()).isEmpty());
+        return isPlanned(topology)
+                && topology.keyspaces().stream()
+                        .map(Keyspace::replication)
+                        .noneMatch(each -> each.change() != null && lacksMembers(topology, each));
+    }
+
+    private static boolean lacksMembers(Topology topology, Replication changing) {
+        Set<String> served = Placement.replicas(topology, changing.wanted()).keySet();
+        return served.isEmpty()
+                || changing.wanted().shares().stream()
+                        .anyMatch(share -> !served.contains(share.datacenter())
+                                && !changing.shares().contains(share));
+    }
+
+    /** Step 2, or at once step 3 if only the names of data centers without replicas go. */
+    public static Topology advanced(Topology topology) {
+        Topology finished = topology.next(topology.members(), topology.owners(), finished(topology.keyspaces()));
+        boolean dropsNames =
+                finished.datacenterRings().size() < topology.datacenterRings().size()
+                        && !Placement.replicationDiffers(topology, finished);
+        return dropsNames ? finished : begun(topology);
     }
 
     public static Topology begun(Topology topology) {

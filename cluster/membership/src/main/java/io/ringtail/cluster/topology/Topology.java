@@ -40,6 +40,7 @@ public final class Topology {
     private final Transition transition;
     private final boolean onlyOwnersVote;
     private final ReaderCatalog catalog;
+    private final long shardsEpoch;
     /** Computed on first use; every thread computes the same. */
     private volatile @Nullable TransitionGoal goal;
 
@@ -89,11 +90,12 @@ public final class Topology {
         this.transition = transition;
         this.onlyOwnersVote = false;
         this.catalog = ReaderCatalog.EMPTY;
+        this.shardsEpoch = 0;
         check();
         transition.check(this);
     }
 
-    private Topology(Topology other, boolean onlyOwnersVote, ReaderCatalog catalog) {
+    private Topology(Topology other, boolean onlyOwnersVote, ReaderCatalog catalog, long shardsEpoch) {
         this.clusterId = other.clusterId;
         this.clusterName = other.clusterName;
         this.epoch = other.epoch;
@@ -105,6 +107,7 @@ public final class Topology {
         this.transition = other.transition;
         this.onlyOwnersVote = onlyOwnersVote;
         this.catalog = catalog;
+        this.shardsEpoch = shardsEpoch;
     }
 
     private void check() {
@@ -217,7 +220,7 @@ public final class Topology {
 
     /** This epoch, with the mark or without. No other method passes the mark on: each epoch is marked by itself. */
     public Topology withOnlyOwnersVoting(boolean isMarked) {
-        return isMarked == onlyOwnersVote ? this : new Topology(this, isMarked, catalog);
+        return isMarked == onlyOwnersVote ? this : new Topology(this, isMarked, catalog, shardsEpoch);
     }
 
     /** The mark that takes the vote on the next epoch from members that own nothing. */
@@ -225,9 +228,19 @@ public final class Topology {
         return onlyOwnersVote;
     }
 
-    /** This epoch, with another catalog. Only {@link #withOnlyOwnersVoting} passes a catalog on. */
+    /** This epoch, with another catalog. The methods that change an epoch do not pass a catalog on. */
     public Topology withCatalog(ReaderCatalog other) {
-        return other.equals(catalog) ? this : new Topology(this, onlyOwnersVote, other);
+        return other.equals(catalog) ? this : new Topology(this, onlyOwnersVote, other, shardsEpoch);
+    }
+
+    /** This epoch, with another {@link #shardsEpoch}. It is passed on as the catalog is. */
+    public Topology withShardsEpoch(long other) {
+        return other == shardsEpoch ? this : new Topology(this, onlyOwnersVote, catalog, other);
+    }
+
+    /** The last epoch that has {@linkplain Placement#reshards given keys other shards}; 0 without data centers. */
+    public long shardsEpoch() {
+        return shardsEpoch;
     }
 
     /** Empty in the topology of a ring, because a ring outlasts changes of the catalog. */
@@ -238,6 +251,12 @@ public final class Topology {
     /** Counts the decisions of the cluster. Each one brings either the next epoch or the next catalog. */
     public long revision() {
         return epoch + catalog.version();
+    }
+
+    /** Whether this can be the decision after one. Only a loss may leave a gap. */
+    public boolean mayFollow(long earlierRevision) {
+        return revision() == earlierRevision + 1
+                || (revision() > earlierRevision && !transition.lostIds().isEmpty());
     }
 
     /** Who decides the next epoch. */
@@ -278,6 +297,18 @@ public final class Topology {
     /** Whether hints may be all that is left of acknowledged writes. */
     public boolean hasSloppyKeyspace() {
         return keyspaces().stream().anyMatch(Keyspace::sloppy);
+    }
+
+    /** Whether a node must not serve or vote: it is no member, or a lost one. */
+    public boolean shutsOut(long memberId) {
+        return indexOf(memberId) < 0 || transition.isLost(memberId);
+    }
+
+    public List<Long> idsIn(String datacenter) {
+        return members.stream()
+                .filter(member -> member.datacenter().equals(datacenter))
+                .map(Member::id)
+                .toList();
     }
 
     /** The place of a member in {@link #members}; -1 when it is none. */
@@ -432,6 +463,7 @@ public final class Topology {
                 && epoch == that.epoch
                 && onlyOwnersVote == that.onlyOwnersVote
                 && catalog.equals(that.catalog)
+                && shardsEpoch == that.shardsEpoch
                 && clusterName.equals(that.clusterName)
                 && members.equals(that.members)
                 && Arrays.equals(owners, that.owners)

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  *   quota, all of the above, and:
  *   at the end: flags (1): 1 if only owners vote, 2 if a catalog follows, 4 if quotas follow · [ catalog ]
  *               · [ quota (8) of each keyspace ]
- *   in version 14, which is written when there are teams, all of the above, and at the end what {@link TeamsCodec} writes
+ *   in version 14, which is written when there are teams, homes or lost members, all of the above, and:
+ *   two more flags: 8 if homes and losses follow, 16 if there are no teams
+ *   at the end: [ epoch of the shards (8) · home of each keyspace · lost (1) of each departure ]
+ *               · [ what {@link TeamsCodec} writes ]
  * </pre>
  *
  * Versions are those of the protocol between nodes. A text is a varint of its size and its
@@ -67,6 +70,8 @@ public final class TopologyCodec {
     private static final int ONLY_OWNERS_VOTE = 1;
     private static final int HAS_CATALOG = 2;
     private static final int HAS_QUOTAS = 4;
+    private static final int HAS_HOMES_OR_LOSSES = 8;
+    private static final int LACKS_TEAMS = 16;
 
     private TopologyCodec() {}
 
@@ -75,7 +80,7 @@ public final class TopologyCodec {
      * of the protocol, or a newer one, can read it.
      */
     public static int versionOf(Topology topology) {
-        if (topology.hasTeams()) {
+        if (topology.hasTeams() || hasHomesOrLosses(topology)) {
             return VERSION;
         }
         if (topology.onlyOwnersVote()
@@ -95,6 +100,12 @@ public final class TopologyCodec {
             return VERSION_WITHOUT_SIBLINGS;
         }
         return topology.transition().equals(Transition.NONE) ? VERSION_SETTLED : VERSION_WITHOUT_DATACENTERS;
+    }
+
+    private static boolean hasHomesOrLosses(Topology topology) {
+        return topology.shardsEpoch() != 0
+                || topology.keyspaces().stream().anyMatch(Keyspace::hasHome)
+                || !topology.transition().lostIds().isEmpty();
     }
 
     private static boolean hasQuotas(Topology topology) {
@@ -147,8 +158,11 @@ public final class TopologyCodec {
         }
         if (version >= VERSION_WITHOUT_TEAMS) {
             boolean hasCatalog = topology.catalog().version() > 0;
-            out.writeByte((topology.onlyOwnersVote() ? ONLY_OWNERS_VOTE : 0) | (hasCatalog ? HAS_CATALOG : 0)
-                    | (hasQuotas(topology) ? HAS_QUOTAS : 0));
+            out.writeByte((topology.onlyOwnersVote() ? ONLY_OWNERS_VOTE : 0)
+                    | (hasCatalog ? HAS_CATALOG : 0)
+                    | (hasQuotas(topology) ? HAS_QUOTAS : 0)
+                    | (hasHomesOrLosses(topology) ? HAS_HOMES_OR_LOSSES : 0)
+                    | (version == VERSION && !topology.hasTeams() ? LACKS_TEAMS : 0));
             if (hasCatalog) {
                 topology.catalog().write(out);
             }
@@ -156,7 +170,12 @@ public final class TopologyCodec {
                 topology.keyspaces().forEach(keyspace -> out.writeLong(keyspace.quotaBytes()));
             }
         }
-        if (version == VERSION) {
+        if (hasHomesOrLosses(topology)) {
+            out.writeLong(topology.shardsEpoch());
+            topology.keyspaces().forEach(keyspace -> out.writeList(keyspace.home(), out::writeText));
+            topology.transition().departures().forEach(departure -> out.writeBoolean(departure.isLost()));
+        }
+        if (topology.hasTeams()) {
             TeamsCodec.write(out, topology);
         }
     }
@@ -329,16 +348,37 @@ public final class TopologyCodec {
         Transition transition =
                 version == VERSION_SETTLED ? Transition.NONE : readTransition(in, version, members, ringNames);
         boolean recounts = version >= VERSION_WITHOUT_MARK && in.readBoolean();
-        int flags = version >= VERSION_WITHOUT_TEAMS ? in.readVarint(ONLY_OWNERS_VOTE | HAS_CATALOG | HAS_QUOTAS) : 0;
+        int flagsMax = ONLY_OWNERS_VOTE
+                | HAS_CATALOG
+                | HAS_QUOTAS
+                | (version == VERSION ? HAS_HOMES_OR_LOSSES | LACKS_TEAMS : 0);
+        int flags = version >= VERSION_WITHOUT_TEAMS ? in.readVarint(flagsMax) : 0;
         ReaderCatalog catalog = (flags & HAS_CATALOG) == 0 ? ReaderCatalog.EMPTY : ReaderCatalog.read(in);
         if ((flags & HAS_QUOTAS) != 0) {
             keyspaces.replaceAll(keyspace -> keyspace.withQuota(in.readLong()));
         }
+        long shardsEpoch = 0;
+        if ((flags & HAS_HOMES_OR_LOSSES) != 0) {
+            shardsEpoch = in.readLong();
+            keyspaces.replaceAll(keyspace ->
+                    keyspace.withHome(in.readList(Keyspace.MAX_REPLICATION_FACTOR, _ -> in.readText(MAX_TEXT_SIZE))));
+            transition = readLosses(in, transition);
+        }
+        if (Long.compareUnsigned(shardsEpoch, epoch) > 0) {
+            throw new MalformedMessageException("shards of epoch " + shardsEpoch + " in epoch " + epoch);
+        }
         Topology topology = new Topology(
                 clusterId, clusterName, epoch, members, owners, keyspaces, rings, RingTeams.NONE, transition.withRecounts(recounts));
-        return (version == VERSION ? TeamsCodec.read(in, topology) : topology)
+        return (version == VERSION && (flags & LACKS_TEAMS) == 0 ? TeamsCodec.read(in, topology) : topology)
+                .withShardsEpoch(shardsEpoch)
                 .withOnlyOwnersVoting((flags & ONLY_OWNERS_VOTE) != 0)
                 .withCatalog(catalog);
+    }
+
+    private static Transition readLosses(MessageReader in, Transition without) {
+        List<Transition.Departure> departures = new ArrayList<>(without.departures());
+        departures.replaceAll(each -> new Transition.Departure(each.memberId(), each.successor(), in.readBoolean()));
+        return new Transition(without.moves(), departures, without.paused());
     }
 
     public static void writeMember(MessageWriter out, Member member) {

@@ -2,6 +2,7 @@ package io.ringtail.cluster.topology;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,8 +63,13 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
      * A member that is to go.
      *
      * @param successor the id of the member that is to own what it owned; 0 when all share it
+     * @param isLost whether its data are given up. Such a member is no replica and no voter, and can never stay
      */
-    public record Departure(long memberId, long successor) {}
+    public record Departure(long memberId, long successor, boolean isLost) {
+        public Departure(long memberId, long successor) {
+            this(memberId, successor, false);
+        }
+    }
 
     public Transition(List<Move> moves, List<Departure> departures, boolean paused) {
         this(moves, departures, paused, false);
@@ -97,17 +103,47 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
 
     /** With a member that is to go, or with another successor of one. */
     public Transition withDeparture(long memberId, long successor) {
+        return with(new Departure(memberId, successor, isLost(memberId)));
+    }
+
+    /** With members that are lost. Hand-overs are taken back, because they may have been to those members. */
+    public Transition withLost(Collection<Long> memberIds) {
+        Transition next = withMoves(List.of());
+        for (Departure departure : departures) {
+            next = memberIds.contains(departure.successor()) ? next.withDeparture(departure.memberId(), 0) : next;
+        }
+        for (long memberId : memberIds) {
+            next = next.with(new Departure(memberId, 0, true));
+        }
+        return next;
+    }
+
+    Transition with(Departure added) {
         List<Departure> next = new ArrayList<>(departures);
-        next.removeIf(departure -> departure.memberId() == memberId);
-        next.add(new Departure(memberId, successor));
+        next.removeIf(departure -> departure.memberId() == added.memberId());
+        next.add(added);
         return new Transition(moves, next, paused, recounts);
     }
 
     /** Without one: the member stays. */
     public Transition withoutDeparture(long memberId) {
+        if (isLost(memberId)) {
+            throw new IllegalArgumentException("a lost node cannot stay: empty its data directory, and add it anew");
+        }
         List<Departure> next = new ArrayList<>(departures);
         next.removeIf(departure -> departure.memberId() == memberId);
         return new Transition(moves, next, paused, recounts);
+    }
+
+    public boolean isLost(long memberId) {
+        return departures.stream().anyMatch(departure -> departure.isLost() && departure.memberId() == memberId);
+    }
+
+    public List<Long> lostIds() {
+        return departures.stream()
+                .filter(Departure::isLost)
+                .map(Departure::memberId)
+                .toList();
     }
 
     public boolean isLeaving(long memberId) {
@@ -140,7 +176,9 @@ public record Transition(List<Move> moves, List<Departure> departures, boolean p
                 .toList();
         List<Departure> departuresLeft = departures.stream()
                 .filter(departure -> ids.contains(departure.memberId()))
-                .map(departure -> ids.contains(departure.successor()) ? departure : new Departure(departure.memberId(), 0))
+                .map(departure -> ids.contains(departure.successor())
+                        ? departure
+                        : new Departure(departure.memberId(), 0, departure.isLost()))
                 .toList();
         return new Transition(movesLeft, departuresLeft, paused, recounts);
     }

@@ -6,6 +6,7 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RingAheadTest {
@@ -15,7 +16,7 @@ class RingAheadTest {
 
     @Test
     void whatWasPreparedIsTheRingOfThatTopologyAndOfNoOther() {
-        RingAhead ahead = new RingAhead();
+        RingAhead ahead = new RingAhead(Set.of());
         ahead.prepare(topology(0, 1));
         Ring prepared = ahead.of(topology(0, 1));
         assertThat(ahead.of(topology(0, 1))).isSameAs(prepared);

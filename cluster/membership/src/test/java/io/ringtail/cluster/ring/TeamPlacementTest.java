@@ -101,7 +101,7 @@ final class TeamPlacementTest {
         TeamedCluster cluster = grown(9);
         Ring ring = Ring.of(cluster.topology);
         List<List<Integer>> orders =
-                LeaderOrder.of(ring, AlikeKeyspaces.of(ring).getFirst().replicas());
+                LeaderOrder.of(ring, AlikeKeyspaces.of(ring).getFirst());
 
         for (int dead = 0; dead < 9; dead++) {
             Map<Integer, Integer> led = new HashMap<>();

@@ -113,7 +113,10 @@ final class RepairJobs {
         int replicas = Math.min(mostReplicas(ring), preference.length);
         int self = placeOf(ring, preference, replicas, selfId);
         for (int i = 0; self >= 0 && i < replicas; i++) {
-            if (i != self) {
+            if (i != self
+                    && !ring.topology()
+                            .shutsOut(
+                                    ring.topology().members().get(preference[i]).id())) {
                 jobs.add(job(ring, preference[i], KeyClasses.ofFactor(Math.max(i, self) + 1), partition));
             }
         }

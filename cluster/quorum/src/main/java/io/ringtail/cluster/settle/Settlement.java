@@ -330,7 +330,7 @@ public final class Settlement implements Books {
             return;
         }
         Ring now = ring;
-        if (now == null || now.hasOnly(selfId) || now.topology().indexOf(selfId) < 0) {
+        if (now == null || now.hasOnly(selfId) || now.topology().shutsOut(selfId)) {
             // Nobody else has anything, or nobody to compare the clock with.
             beginClosing();
             return;

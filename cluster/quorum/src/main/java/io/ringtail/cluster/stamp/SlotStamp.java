@@ -375,6 +375,11 @@ public final class SlotStamp {
         keeper.unsettle(position);
     }
 
+    /** The base if the followers are likely to confirm that they have nothing but its proposals; otherwise 0. */
+    public synchronized long trustedBase(long term) {
+        return isTrusted(term) && strays.length == 0 ? base : 0;
+    }
+
     public synchronized boolean isTrusted(long term) {
         return isTrusted && issuingTerm == term;
     }

@@ -56,7 +56,8 @@ public final class StampLayout {
                         .filter(group -> !group.isEmpty())
                         .toList();
         SlotStamp[] nextStamps = stamps;
-        if (!nextGroups.equals(groups) || !prefixes(next).equals(prefixes(ring))) {
+        if (!withoutHomes(nextGroups).equals(withoutHomes(groups))
+                || !prefixes(next).equals(prefixes(ring))) {
             forEach(SlotStamp::lose);
             nextStamps = new SlotStamp[nextGroups.size() * HashSlot.COUNT];
             Arrays.setAll(nextStamps, position -> new SlotStamp(position, keeper));
@@ -88,6 +89,14 @@ public final class StampLayout {
         return selfIndex >= 0
                 && ring.replicas(keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()))
                         .isBefore(selfIndex);
+    }
+
+    /** Stamps outlast a move of the home, so that the next leaders can trust their stores. */
+    private static List<List<Keyspace>> withoutHomes(List<List<Keyspace>> groups) {
+        return groups.stream()
+                .map(group ->
+                        group.stream().map(each -> each.withHome(List.of())).toList())
+                .toList();
     }
 
     private static List<String> prefixes(Ring of) {

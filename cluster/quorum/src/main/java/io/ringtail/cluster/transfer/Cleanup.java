@@ -125,7 +125,7 @@ public final class Cleanup {
         duty = null;
         restsSinceNanos = loop.nanoTime();
         // Removed: nobody knows whether others have all that is here.
-        unexamined = ring.topology().indexOf(selfId) < 0 ? null : ring;
+        unexamined = ring.topology().shutsOut(selfId) ? null : ring;
         examine();
     }
 

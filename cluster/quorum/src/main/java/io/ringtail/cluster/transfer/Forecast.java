@@ -53,6 +53,6 @@ public final class Forecast {
     }
 
     private static int kind(Handover handover) {
-        return Math.min(1, handover.turn);
+        return Math.clamp(handover.turn, 0, 1);
     }
 }

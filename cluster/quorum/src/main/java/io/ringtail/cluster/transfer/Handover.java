@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class Handover {
     private static final long BACKOFF_MIN_MILLIS = 100;
     private static final long BACKOFF_MAX_MILLIS = 5_000;
+    private static final long RATE_WAIT_MILLIS = 20;
     /** After so long, pages are read without the hashes. The hashes of a large, busy slot may never be ready. */
     private static final long HASHES_WAIT_MILLIS = 2_000;
 
@@ -77,7 +78,7 @@ final class Handover {
         /** Whether so many bytes may go now, by the limit of the rate; else {@link #resume} is called when they may. */
         boolean mayCarry(Handover asking);
 
-        void carried(long records, long bytes);
+        void carried(Handover by, long records, long bytes);
 
         /** How many nanoseconds to rest after a page that took so many. */
         long restNanos(Handover of, TransferPage page, long tookNanos);
@@ -120,7 +121,7 @@ final class Handover {
 
     Handover(Owner owner, Means means, int partition, long target, int turn) {
         this.turn = turn;
-        this.hashes = turn == 0 ? Hashes.COMPARED : Hashes.WANTED;
+        this.hashes = turn <= 0 ? Hashes.COMPARED : Hashes.WANTED;
         this.owner = owner;
         this.means = means;
         this.loop = means.loop;
@@ -285,8 +286,13 @@ final class Handover {
         if (cancelled) {
             return;
         }
+        if (!owner.mayCarry(this)) {
+            // Other hand-overs have used the rate up since this page was read.
+            loop.schedule(() -> write(ring, page, differing), RATE_WAIT_MILLIS);
+            return;
+        }
         long bytes = differing.stream().mapToLong(page::bytes).sum();
-        owner.carried(differing.cardinality(), bytes);
+        owner.carried(this, differing.cardinality(), bytes);
         means.carrier.write(target, ring.epoch(), page, differing, (written, index) -> {
             heldUp = written == RecordCarrier.Written.TOO_FAR_AHEAD;
             switch (written) {

@@ -5,6 +5,7 @@ import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.Transition;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -35,16 +36,35 @@ final class Leavers {
     }
 
     boolean isDead(long memberId, Topology topology, Liveness liveness) {
-        if (!liveness.isDown(memberId)) {
-            return false;
-        }
+        boolean mayKeepHints = topology.hasSloppyKeyspace()
+                && topology.transition().departures().stream()
+                        .noneMatch(each -> each.memberId() == memberId && each.successor() != 0);
+        return topology.transition().isLost(memberId)
+                || (mayKeepHints ? isDeclaredDead(memberId, topology, liveness) : liveness.isDown(memberId));
+    }
+
+    private boolean isDeclaredDead(long memberId, Topology topology, Liveness liveness) {
         long since = sinceEpochs.getOrDefault(memberId, topology.epoch());
-        return !topology.hasSloppyKeyspace()
-                || givenUp.contains(memberId)
-                || topology.transition().departures().stream()
-                        .anyMatch(each -> each.memberId() == memberId && each.successor() != 0)
-                || liveness.states().stream()
-                        .noneMatch(state ->
-                                state.id() == memberId && state.report().epoch() >= since);
+        return liveness.isDown(memberId)
+                && (givenUp.contains(memberId)
+                        || liveness.states().stream()
+                                .noneMatch(state ->
+                                        state.id() == memberId && state.report().epoch() >= since));
+    }
+
+    /** The members, not lost yet, of the data centers in which every node has been removed as dead. */
+    List<Long> ofDeadDatacenters(Topology topology, Liveness liveness) {
+        Transition transition = topology.transition();
+        return transition.departures().stream()
+                .map(each -> topology.members()
+                        .get(topology.indexOf(each.memberId()))
+                        .datacenter())
+                .distinct()
+                .map(topology::idsIn)
+                .filter(ids ->
+                        ids.stream().allMatch(id -> transition.isLeaving(id) && isDeclaredDead(id, topology, liveness)))
+                .flatMap(List::stream)
+                .filter(id -> !transition.isLost(id))
+                .toList();
     }
 }

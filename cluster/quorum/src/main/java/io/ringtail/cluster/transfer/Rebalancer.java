@@ -187,7 +187,7 @@ public final class Rebalancer {
             if (member.id() == selfId) {
                 return true;
             }
-            if (!liveness.isDown(member.id())) {
+            if (!liveness.isDown(member.id()) && !topology.shutsOut(member.id())) {
                 return false;
             }
         }
@@ -257,6 +257,10 @@ public final class Rebalancer {
 
     private void act(Ring ring, Topology topology, long now) {
         Transition transition = topology.transition();
+        if (withDeadDatacentersLost(ring) instanceof Topology next) {
+            propose(topology, next);
+            return;
+        }
         if (transition.isMoving()) {
             if (aReceiverIsLeaving(ring) || Steps.aDeadOwnerCostsAQuorum(ring, cluster.liveness()::isDown)) {
                 propose(topology, topology.next(transition.withMoves(List.of())));
@@ -287,8 +291,22 @@ public final class Rebalancer {
         if (without != null) {
             propose(topology, without);
         } else if (to.moves().isEmpty() && Recount.canBegin(topology) && areAllClean(topology)) {
-            propose(topology, Recount.begun(topology));
+            propose(topology, Recount.advanced(topology));
         }
+    }
+
+    /**
+     * The quorums of a hand-over would count the dead as old replicas, and could not be met without them. Null if no
+     * dead data center is being removed, or if the other replicas may lack some of its writes.
+     */
+    private @Nullable Topology withDeadDatacentersLost(Ring ring) {
+        Topology topology = ring.topology();
+        List<Long> dead = leavers.ofDeadDatacenters(topology, cluster.liveness());
+        if (dead.isEmpty() || topology.transition().paused() || !canDoWithout(ring, dead::contains)) {
+            return null;
+        }
+        Topology next = topology.next(topology.transition().withLost(dead));
+        return cluster.isUnderstood(next) ? next : null;
     }
 
     /**
@@ -416,7 +434,7 @@ public final class Rebalancer {
             all.add(has, isGivenUp);
             counts.computeIfAbsent(source.datacenter(), unused -> new SourceCount()).add(has, isGivenUp);
         }
-        return before == 0 || haveEnough(keyspace, all, counts.values());
+        return before == 0 || (all.have >= replicas.survivorsNeeded() && haveEnough(keyspace, all, counts.values()));
     }
 
     /** Whether the replicas that are up would be enough for every hand-over, if those that are down were removed. */
@@ -433,7 +451,8 @@ public final class Rebalancer {
                     all.add(!isGone, isGone);
                     counts.computeIfAbsent(source.datacenter(), _ -> new SourceCount()).add(!isGone, isGone);
                 }
-                if (all.givenUp > 0 && !haveEnough(keyspace, all, counts.values())) {
+                if (all.givenUp > 0
+                        && (all.have < replicas.survivorsNeeded() || !haveEnough(keyspace, all, counts.values()))) {
                     return false;
                 }
             }

@@ -3,9 +3,13 @@ package io.ringtail.cluster.transfer;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Topology;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What a node tells of what it hands over, in a {@code TRANSFERS_REPLY}. Immutable.
@@ -25,14 +29,30 @@ public record TransferStatus(Transfers.Progress progress, long hintsWaiting, Lis
         done = List.copyOf(done);
     }
 
-    public void write(MessageWriter out) {
+    /** @param version of the protocol that the receiver speaks */
+    public void write(MessageWriter out, int version) {
         out.writeLong(progress.epoch()).writeInt(progress.done()).writeInt(progress.wanted()).writeInt(progress.heldUp());
         out.writeLong(progress.records()).writeLong(progress.bytes()).writeLong(progress.bytesPerSecond());
         out.writeLong(hintsWaiting);
+        if (version >= ProtocolVersion.DELEGATES) {
+            writeBitmaps(out.writeInt(0));
+            return;
+        }
         out.writeInt(done.size());
         for (Transfers.Job job : done) {
             out.writeVarint(job.partition()).writeLong(job.target());
         }
+    }
+
+    /** Members ask for these often, and over the distance. */
+    private void writeBitmaps(MessageWriter out) {
+        Map<Long, BitSet> byTarget = new TreeMap<>();
+        done.forEach(
+                job -> byTarget.computeIfAbsent(job.target(), _ -> new BitSet()).set(job.partition()));
+        byTarget.forEach((target, partitions) -> {
+            byte[] bits = partitions.toByteArray();
+            out.writeLong(target).writeBytes(bits, 0, bits.length);
+        });
     }
 
     /** @throws MalformedMessageException when it is anything else */
@@ -47,6 +67,11 @@ public record TransferStatus(Transfers.Progress progress, long hintsWaiting, Lis
         List<Transfers.Job> done = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             done.add(new Transfers.Job(in.readVarint(Topology.MAX_PARTITIONS), in.readLong()));
+        }
+        while (in.remaining() > 0 && done.size() <= MAX_JOBS) {
+            long target = in.readLong();
+            BitSet.valueOf(in.readBytes(Topology.MAX_PARTITIONS / Byte.SIZE)).stream()
+                    .forEach(partition -> done.add(new Transfers.Job(partition, target)));
         }
         in.finish();
         return new TransferStatus(progress, hintsWaiting, done);

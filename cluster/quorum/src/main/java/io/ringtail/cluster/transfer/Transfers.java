@@ -18,6 +18,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -43,6 +45,9 @@ import java.util.stream.Stream;
 public final class Transfers {
     private static final long TICK_MILLIS = 50;
     private static final int CONCURRENT = 4;
+
+    /** So many more run to other data centers, because those mostly wait for answers. */
+    private static final int CONCURRENT_FAR = 32;
     /** Between two complaints that a record is ahead of a member's clock. */
     private static final long COMPLAINT_MILLIS = 60_000;
 
@@ -61,6 +66,15 @@ public final class Transfers {
         }
     }
 
+    /** The turn of what this node passes on as a gateway. */
+    private static final int GATEWAY_TURN = -1;
+
+    /**
+     * @param turn see {@link Handover#turn}
+     * @param before what should end first
+     */
+    private record Plan(int turn, List<FillOrder.Errand> before) {}
+
     /** One partition, one member. */
     public record Job(int partition, long target) implements Comparable<Job> {
         @Override
@@ -77,12 +91,20 @@ public final class Transfers {
     private final LongSupplier hintsWaiting;
     /** All there are. Sorted, as the others, so that a simulation always goes the same way. */
     private final Map<Job, Handover> handovers = new TreeMap<>();
-    /** Those that have their turn: at most {@value #CONCURRENT}. */
+    /** Those that have their turn. */
     private final Map<Job, Handover> current = new TreeMap<>();
     /** Those that wait for their turn. */
     private final TreeSet<Handover> waiting = new TreeSet<>(Comparator.<Handover>comparingInt(each -> each.turn)
             .thenComparingInt(each -> each.partition)
             .thenComparingLong(each -> each.target));
+
+    private final TreeSet<Handover> waitingFar = new TreeSet<>(waiting.comparator());
+
+    /** Those that wait for hand-overs of other members: see {@link FillOrder}. */
+    private final Map<Handover, List<FillOrder.Errand>> following = new TreeMap<>(waiting.comparator());
+
+    private Predicate<FillOrder.Errand> isAwaited = _ -> false;
+
     /** Those that failed, until it is time to try them again, soonest first. */
     private final PriorityQueue<Handover> resting = new PriorityQueue<>(
             Comparator.comparingLong(Handover::notBeforeNanos).thenComparingInt(each -> each.partition).thenComparingLong(each -> each.target));
@@ -94,6 +116,7 @@ public final class Transfers {
     private Supplier<Amnesia> amnesia = () -> Amnesia.NONE;
     private boolean stopped;
     private final TokenBucket rate;
+    private final TokenBucket farRate;
     private long complainedNanos;
     private boolean hasComplained;
     /** By member. */
@@ -124,16 +147,21 @@ public final class Transfers {
 
         @Override
         public boolean mayHaveForgotten(int partition) {
-            return amnesia.get().covers(partition);
+            // Nobody relies on a gateway, and it cannot catch up before the move has ended.
+            return amnesia.get().covers(partition)
+                    && Arrays.binarySearch(
+                                    ring.keepersOf(partition), ring.topology().indexOf(selfId))
+                            >= 0;
         }
 
         @Override
         public boolean mayCarry(Handover asking) {
-            return !stopped && rate.isOpen(loop.nanoTime());
+            return !stopped && rate.isOpen(loop.nanoTime()) && (!isFar(asking) || farRate.isOpen(loop.nanoTime()));
         }
 
         @Override
-        public void carried(long moreRecords, long moreBytes) {
+        public void carried(Handover by, long moreRecords, long moreBytes) {
+            farRate.spend(isFar(by) ? moreBytes : 0);
             rate.spend(moreBytes);
             records += moreRecords;
             bytes += moreBytes;
@@ -141,7 +169,8 @@ public final class Transfers {
 
         @Override
         public long restNanos(Handover of, TransferPage page, long tookNanos) {
-            return paces.computeIfAbsent(of.target, target -> new Pace()).restNanos(page.bytes(), tookNanos, loop.nanoTime());
+            return paces.computeIfAbsent(of.target, target -> new Pace())
+                    .restNanos(page.bytes(), tookNanos, loop.nanoTime());
         }
 
         @Override
@@ -175,7 +204,7 @@ public final class Transfers {
             Ring ring,
             Loop loop,
             RecordCarrier carrier,
-            long bytesPerSecond,
+            StreamRates rates,
             Set<Flaw> flaws,
             LongSupplier hintsWaiting,
             StoreListener listener) {
@@ -186,7 +215,14 @@ public final class Transfers {
         this.means = new Handover.Means(loop, carrier, listener, flaws);
         this.hintsWaiting = hintsWaiting;
         this.rateNanos = loop.nanoTime();
-        this.rate = new TokenBucket(bytesPerSecond, 2 * TICK_MILLIS, CONCURRENT * (long) TransferPage.MAX_BYTES, rateNanos);
+        this.rate = new TokenBucket(
+                rates.bytesPerSecond(), 2 * TICK_MILLIS, CONCURRENT * (long) TransferPage.MAX_BYTES, rateNanos);
+        this.farRate = new TokenBucket(rates.farBytesPerSecond(), 2 * TICK_MILLIS, TransferPage.MAX_BYTES, rateNanos);
+    }
+
+    /** Has hand-overs over the distance wait for those of other members. */
+    public void takeTurnsWith(OtherSenders others) {
+        isAwaited = errand -> others.isAwaited(errand, ring.epoch());
     }
 
     /** Begins to look for something to do, now and then every tick. Called once. */
@@ -205,9 +241,13 @@ public final class Transfers {
     public void ringChanged(Ring now) {
         boolean sameKeyspaces = ring.topology().keyspaces().equals(now.topology().keyspaces());
         ring = now;
-        Set<Job> wanted = sameKeyspaces ? wanted(now).keySet() : Set.of();
+        Map<Job, Plan> plans = wanted(now);
         handovers.entrySet().removeIf(entry -> {
-            boolean isOver = !wanted.contains(entry.getKey());
+            // What a gateway has passed on must not count as the hand-over of an old replica in a later move.
+            boolean isOver = !sameKeyspaces
+                    || !plans.containsKey(entry.getKey())
+                    || entry.getValue().turn == GATEWAY_TURN
+                    || following.containsKey(entry.getValue());
             if (isOver) {
                 leave(entry.getKey(), entry.getValue());
             }
@@ -215,11 +255,15 @@ public final class Transfers {
         });
         forecast = handovers.isEmpty() ? new Forecast(loop.nanoTime()) : forecast;
         // What was sent by other keyspaces need not be all that is to be sent by these.
-        wanted(now).forEach((job, turn) -> {
+        plans.forEach((job, plan) -> {
             if (!handovers.containsKey(job)) {
-                Handover begun = new Handover(owner, means, job.partition(), job.target(), turn);
+                Handover begun = new Handover(owner, means, job.partition(), job.target(), plan.turn);
                 handovers.put(job, begun);
-                waiting.add(begun);
+                if (plan.before.isEmpty()) {
+                    queue(begun);
+                } else {
+                    following.put(begun, plan.before);
+                }
             }
         });
         tell();
@@ -228,7 +272,19 @@ public final class Transfers {
     private void leave(Job job, Handover left) {
         left.cancel();
         doneCount -= left.isDone() ? 1 : 0;
-        boolean ignored = current.remove(job) != null || waiting.remove(left) || resting.remove(left);
+        boolean ignored = current.remove(job) != null
+                || waiting.remove(left)
+                || waitingFar.remove(left)
+                || following.remove(left) != null
+                || resting.remove(left);
+    }
+
+    private void queue(Handover handover) {
+        (isFar(handover) ? waitingFar : waiting).add(handover);
+    }
+
+    private boolean isFar(Handover handover) {
+        return ring.datacenterOf(handover.target) != ring.datacenterOf(selfId);
     }
 
     private static Job jobOf(Handover handover) {
@@ -240,15 +296,16 @@ public final class Transfers {
      * then those of which it is the second, and so on. So each partition's replicas do not send the same at the same
      * time, and the later ones find that it is there already.
      */
-    private Map<Job, Integer> wanted(Ring of) {
-        Map<Job, Integer> jobs = new TreeMap<>();
+    private Map<Job, Plan> wanted(Ring of) {
+        Map<Job, Plan> jobs = new TreeMap<>();
         Topology topology = of.topology();
         int self = topology.indexOf(selfId);
         if (!topology.transition().isMoving() || self < 0) {
             return jobs;
         }
-        for (Keyspace keyspace : topology.keyspaces()) {
-            for (int partition = 0; partition < topology.partitions(); partition++) {
+        for (int partition = 0; partition < topology.partitions(); partition++) {
+            FillOrder order = new FillOrder(of, partition);
+            for (Keyspace keyspace : topology.keyspaces()) {
                 ReplicaSet replicas = of.replicasOf(keyspace, partition);
                 int turn = replicas.placeBefore(self);
                 if (turn < 0) {
@@ -256,9 +313,22 @@ public final class Transfers {
                 }
                 for (int receiver : replicas.receivers()) {
                     if (receiver != self) {
-                        jobs.merge(new Job(partition, topology.members().get(receiver).id()), turn, Math::min);
+                        List<FillOrder.Errand> before = order.before(self, receiver);
+                        // Turn 0 compares no hashes, because it expects the receiver to have nothing.
+                        boolean findsRecords = replicas.isBefore(receiver) || !before.isEmpty();
+                        jobs.merge(
+                                new Job(
+                                        partition,
+                                        topology.members().get(receiver).id()),
+                                new Plan(Math.max(turn, findsRecords ? 1 : 0), before),
+                                (one, other) -> one.turn <= other.turn ? one : other);
                     }
                 }
+            }
+            for (int served : order.servedBy(self)) {
+                jobs.putIfAbsent(
+                        new Job(partition, topology.members().get(served).id()),
+                        new Plan(GATEWAY_TURN, order.before(self, served)));
             }
         }
         return jobs;
@@ -269,6 +339,12 @@ public final class Transfers {
             return;
         }
         loop.scheduleTick(this::tick, TICK_MILLIS);
+        List<Handover> released = following.entrySet().stream()
+                .filter(each -> each.getValue().stream().noneMatch(isAwaited))
+                .map(Map.Entry::getKey)
+                .toList();
+        released.forEach(following::remove);
+        released.forEach(this::queue);
         heldUp = (int) Stream.concat(resting.stream(), current.values().stream()).filter(Handover::isHeldUp).count();
         goOn();
         headway = forecast.tick(handovers.values(), current.values(), loop.nanoTime());
@@ -284,16 +360,26 @@ public final class Transfers {
         long now = loop.nanoTime();
         while (!resting.isEmpty() && now - resting.element().notBeforeNanos() >= 0) {
             Handover rested = resting.remove();
-            waiting.add(rested);
+            queue(rested);
         }
         // Those among them that wait for nothing but the rate.
         List.copyOf(current.values()).forEach(Handover::resume);
-        while (current.size() < CONCURRENT && !waiting.isEmpty()) {
-            Handover next = waiting.removeFirst();
-            current.put(jobOf(next), next);
-            next.resume();
+        while (!waiting.isEmpty() && current.size() - countFar() < CONCURRENT) {
+            begin(waiting.removeFirst());
+        }
+        while (!waitingFar.isEmpty() && countFar() < CONCURRENT_FAR) {
+            begin(waitingFar.removeFirst());
         }
         tell();
+    }
+
+    private long countFar() {
+        return current.values().stream().filter(this::isFar).count();
+    }
+
+    private void begin(Handover next) {
+        current.put(jobOf(next), next);
+        next.resume();
     }
 
     private void complain(Handover refused, long recordHlc) {
@@ -335,7 +421,7 @@ public final class Transfers {
         boolean withJobs = body.readBoolean();
         body.finish();
         Calls.beginReply(writer, MessageType.TRANSFERS_REPLY, id);
-        (withJobs ? status() : brief()).write(writer);
+        (withJobs ? status() : brief()).write(writer, from.version());
         from.send(writer.bytes(), 0, writer.size());
     }
 

@@ -9,6 +9,7 @@ import io.ringtail.cluster.membership.ChangeOutcome;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.ring.Amnesia;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
@@ -106,7 +107,8 @@ class RebalancerTest {
                 Set<Transfers.Job> jobs = done.getOrDefault(memberId, Set.of());
                 Transfers.Progress progress = new Transfers.Progress(ring.epoch(), jobs.size(), jobs.size(), 0, 0, 0, 0);
                 MessageWriter answer = Calls.beginReply(new MessageWriter(), MessageType.TRANSFERS_REPLY, id);
-                new TransferStatus(progress, hints.getOrDefault(memberId, 0L), withJobs ? List.copyOf(jobs) : List.of()).write(answer);
+                new TransferStatus(progress, hints.getOrDefault(memberId, 0L), withJobs ? List.copyOf(jobs) : List.of())
+                        .write(answer, ProtocolVersion.NEWEST);
                 loop.schedule(() -> calls.reply(memberId, answer.bytes(), 0, answer.size()), 1);
             }
             return true;
@@ -128,7 +130,15 @@ class RebalancerTest {
                 StoreListener.NONE);
         calls = new Calls(new Others(), loop);
         transfers = new Transfers(
-                SELF, store, ring, loop, new KnownCarrier(loop, ring.topology().partitions()), 1 << 20, Set.of(), () -> hints.getOrDefault(SELF, 0L), StoreListener.NONE);
+                SELF,
+                store,
+                ring,
+                loop,
+                new KnownCarrier(loop, ring.topology().partitions()),
+                StreamRates.DEFAULT,
+                Set.of(),
+                () -> hints.getOrDefault(SELF, 0L),
+                StoreListener.NONE);
         transfers.start(() -> Amnesia.NONE);
         rebalancer = new Rebalancer(
                 SELF,

@@ -55,7 +55,14 @@ class TransfersTest {
                         .withoutThreads(),
                 StoreListener.NONE);
         transfers = new Transfers(
-                SELF, store, Ring.of(of(2, 1)), loop, carrier, 50 << 20, Set.of(), () -> hints,
+                SELF,
+                store,
+                Ring.of(of(2, 1)),
+                loop,
+                carrier,
+                StreamRates.DEFAULT,
+                Set.of(),
+                () -> hints,
                 new StoreListener() {
                     @Override
                     public void backgroundFailure(String what, IOException cause) {
@@ -145,7 +152,8 @@ class TransfersTest {
         Topology two = of(3, 2);
         Topology shared = new Topology(1, "c", 1, two.members(), owners, two.keyspaces());
         Ring moving = Ring.of(givingAll(shared, 3));
-        Transfers other = new Transfers(2, store, moving, loop, carrier, 50 << 20, Set.of(), () -> 0, StoreListener.NONE);
+        Transfers other = new Transfers(
+                2, store, moving, loop, carrier, StreamRates.DEFAULT, Set.of(), () -> 0, StoreListener.NONE);
         other.start(() -> Amnesia.NONE);
         transfers.ringChanged(moving);
         other.ringChanged(moving);

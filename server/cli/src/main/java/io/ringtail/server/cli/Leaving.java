@@ -29,7 +29,7 @@ final class Leaving {
         }
         CountDownLatch gone = new CountDownLatch(1);
         node.membership().whenRingChanged(ring -> {
-            if (ring.topology().indexOf(node.selfId()) < 0 || ring.hasOnly(node.selfId())) {
+            if (ring.topology().shutsOut(node.selfId()) || ring.hasOnly(node.selfId())) {
                 gone.countDown();
             }
         });

@@ -169,7 +169,7 @@ public final class ClusterDataSource implements DataSource {
                                         configuration.number(Settings.REPAIR_INTERVAL) * 1000)
                                 .withGrace(graceMillis(configuration)),
                         configuration.number(Settings.CLOCK_DRIFT_MAX) * 1000,
-                        configuration.number(Settings.STREAM_RATE),
+                        ClusterSettings.streamRates(configuration),
                         NodeOptions.DEFAULT_HELD_ELEMENTS_MAX,
                         ProtocolVersion.NEWEST),
                 new ClusterNode.Place(
@@ -182,8 +182,13 @@ public final class ClusterDataSource implements DataSource {
                         network,
                         new SplittableRandom(),
                         new MembershipEvents(
-                                store.nodeId(), network, process, firstChange, versionFile,
-                                reason -> refusedByCluster = reason, ConfiguredEviction.of(configuration)),
+                                store.nodeId(),
+                                network,
+                                process,
+                                firstChange,
+                                versionFile,
+                                reason -> refusedByCluster = reason,
+                                ConfiguredEviction.of(configuration)),
                         events,
                         this::report));
         network.versions(node.clusterVersion()::reached, node::heardOfVersion);

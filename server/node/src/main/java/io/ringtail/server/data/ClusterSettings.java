@@ -9,6 +9,7 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Replication;
+import io.ringtail.cluster.transfer.StreamRates;
 import io.ringtail.engine.io.LocalFileSystem;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.config.Configuration;
@@ -69,6 +70,12 @@ final class ClusterSettings {
                 seeds,
                 expected,
                 Set.of());
+    }
+
+    static StreamRates streamRates(Configuration configuration) {
+        long inAll = configuration.number(Settings.STREAM_RATE);
+        long far = configuration.number(Settings.DATACENTER_STREAM_RATE);
+        return new StreamRates(inAll, far == 0 ? inAll : far);
     }
 
     private static boolean isOfThisMachine(String host) {

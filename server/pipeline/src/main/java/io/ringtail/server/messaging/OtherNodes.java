@@ -99,7 +99,7 @@ final class OtherNodes implements Announcer.Table<Topic> {
             }
         });
         messaging.changes().followAudiences();
-        if (topology.indexOf(node.selfId()) < 0) {
+        if (topology.shutsOut(node.selfId())) {
             // This node has been removed. Its listeners would hear nothing more, and should go to another.
             sessions.all().stream()
                     .filter(client -> client.isSubscribed() || client.tracker() != null)

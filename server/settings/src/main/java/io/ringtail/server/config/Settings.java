@@ -459,6 +459,11 @@ public final class Settings {
             SettingType.bytes(1024, 1L << 40),
             Long.toString(50L << 20),
             "bytes a second at which data are handed over to nodes that join, or by one that leaves");
+    public static final Setting DATACENTER_STREAM_RATE = fixedAtStart(
+            "datacenter-stream-rate",
+            SettingType.bytes(0, 1L << 40),
+            "0",
+            "bytes a second of stream-rate that may go to other data centers; 0 for all");
     public static final Setting GOSSIP_INTERVAL = fixedAtStart(
             "gossip-interval",
             SettingType.number(10, 30_000, "MILLISECONDS"),

@@ -33,6 +33,7 @@ import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TopologyCodec;
 import io.ringtail.cluster.topology.Transition;
 import io.ringtail.cluster.topology.TransitionGoal;
+import io.ringtail.cluster.transfer.StreamRates;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Links;
 import io.ringtail.cluster.view.BulkOptions;
@@ -81,6 +82,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -169,7 +171,7 @@ final class RunningNode implements SimulatedNode {
                         GossipOptions.DEFAULT,
                         repair,
                         waits.driftMaxMillis(),
-                        NodeOptions.DEFAULT_STREAM_BYTES_PER_SECOND,
+                        StreamRates.DEFAULT,
                         sizes.heldElementsMax(),
                         setup.program().protocolVersion()),
                 new ClusterNode.Place(
@@ -189,8 +191,12 @@ final class RunningNode implements SimulatedNode {
 
                             @Override
                             public void epochBegan(Topology topology) {
-                                setup.topologies().accept(
-                                        new Adoption(machine.index(), machine.life(), topology.epoch(), fingerprint(topology)));
+                                setup.topologies()
+                                        .accept(new Adoption(
+                                                machine.index(),
+                                                machine.life(),
+                                                topology.epoch(),
+                                                fingerprint(topology)));
                             }
 
                             @Override
@@ -285,7 +291,9 @@ final class RunningNode implements SimulatedNode {
     /** Where the machine stands, if the cluster's keyspaces ask. */
     private String datacenter() {
         boolean counts = setup.keyspaces().stream().anyMatch(keyspace -> keyspace.replication().isPerDatacenter());
-        return counts ? Workload.datacenterName(machine.index()) : "";
+        return counts && setup.site().datacenter().isEmpty()
+                ? Workload.datacenterName(machine.index())
+                : setup.site().datacenter();
     }
 
     @Override
@@ -370,7 +378,13 @@ final class RunningNode implements SimulatedNode {
         propose(now -> now.indexOf(memberId) < 0 ? now : now.next(now.transition().withDeparture(memberId, 0)));
     }
 
-    private void propose(UnaryOperator<Topology> change) {
+    @Override
+    public void lose(Set<Long> memberIds) {
+        controlLoop.execute(() -> node.membership().lose(memberIds, _ -> {}));
+    }
+
+    @Override
+    public void propose(UnaryOperator<Topology> change) {
         controlLoop.execute(() -> {
             if (node.isMember()) {
                 node.membership().propose(change, false, outcome -> {});

@@ -4,6 +4,7 @@ import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Recount;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.commitlog.SyncPolicy;
 import io.ringtail.engine.io.SimulatedFileSystem;
@@ -11,6 +12,7 @@ import io.ringtail.simulation.Mending;
 import io.ringtail.simulation.NodeFactory;
 import io.ringtail.simulation.Program;
 import io.ringtail.simulation.SimulatedNode;
+import io.ringtail.simulation.node.NodeSizes;
 import io.ringtail.simulation.node.NodeWaits;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.world.SimulatedClock;
@@ -40,7 +42,7 @@ final class AgingCluster implements AutoCloseable {
 
     private final SimulatedWorld world;
     private final Journal journal;
-    private final NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD);
+    private NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD);
     private final RandomGenerator random;
     private final List<Keyspace> keyspaces;
     private final int dataLoops;
@@ -68,6 +70,21 @@ final class AgingCluster implements AutoCloseable {
         mending = random.nextInt(4) == 0 ? Mending.REPAIR : Mending.HINTS_AND_REPAIR;
         syncPolicy = random.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
         this.fleet = fleet;
+    }
+
+    /** Has nodes flush and run anti-entropy as seldom as on a server. To be called before the first node joins. */
+    void repairSeldom() {
+        NodeSizes tiny = NodeSizes.TINY;
+        factory = new RunningNodeFactory(
+                NodeWaits.OLD,
+                new NodeSizes(
+                        tiny.partitions(),
+                        tiny.heldElementsMax(),
+                        tiny.entryChangesMax(),
+                        tiny.longCount(),
+                        NodeSizes.OF_SERVER.bufferBytes(),
+                        tiny.cacheBytes(),
+                        NodeSizes.OF_SERVER.repair()));
     }
 
     int size() {
@@ -154,7 +171,10 @@ final class AgingCluster implements AutoCloseable {
     }
 
     private List<String> unfinished(SimulatedNode node) {
-        if (!node.isReady() || node.epoch() != running().getFirst().epoch() || !node.isSettled()) {
+        if (!node.isReady()
+                || node.epoch() != running().getFirst().epoch()
+                || !node.isSettled()
+                || Recount.canBegin(topology())) {
             return List.of("members change");
         }
         Map<String, Long> left = new TreeMap<>(node.leftovers());
@@ -178,8 +198,12 @@ final class AgingCluster implements AutoCloseable {
 
     /** Starts an empty node, on a machine that has left or on a new one. Returns its index. */
     int join() {
+        return join("");
+    }
+
+    int join(String datacenter) {
         SimulatedMachine machine = world.machines().stream()
-                .filter(each -> !members.containsKey(each.index()))
+                .filter(each -> !members.containsKey(each.index()) && !each.isOn())
                 .findFirst()
                 .orElseGet(() -> world.addMachine(0, 0));
         if (!machine.isOn()) {
@@ -189,7 +213,7 @@ final class AgingCluster implements AutoCloseable {
         if (fleet.firstVersion() < ProtocolVersion.NEWEST && older.size() == size()) {
             older.add(machine.index());
         }
-        sites.put(machine.index(), fleet.drawSite(random, machine.index()));
+        sites.put(machine.index(), fleet.drawSite(random, machine.index(), datacenter));
         start(machine.index());
         return machine.index();
     }
@@ -220,13 +244,22 @@ final class AgingCluster implements AutoCloseable {
         }
     }
 
+    String datacenterOf(int index) {
+        return Objects.requireNonNull(sites.get(index)).datacenter();
+    }
+
+    /** Stops counting a node as a member. If it still runs, the caller has to end it. */
+    SimulatedNode disown(int index) {
+        return Objects.requireNonNull(members.remove(index));
+    }
+
     /** Gives a member another weight. Partitions move afterwards. */
     void reweigh(int index) {
         NodeFactory.Site site = Objects.requireNonNull(sites.get(index));
         int weight = 1 + (site.weight() + random.nextInt(Fleet.WEIGHT_MAX - 1)) % Fleet.WEIGHT_MAX;
         long memberId = node(index).memberId();
         journal.note("n" + index + " gets the weight " + weight);
-        sites.put(index, new NodeFactory.Site(site.rack(), weight));
+        sites.put(index, new NodeFactory.Site(site.rack(), weight, site.datacenter()));
         insist(
                 "a weight changes",
                 () -> node(index).reweigh(memberId, weight),
@@ -250,7 +283,7 @@ final class AgingCluster implements AutoCloseable {
     }
 
     /** A request may lose against another change of the topology. */
-    private void insist(String what, Runnable request, BooleanSupplier isDone) {
+    void insist(String what, Runnable request, BooleanSupplier isDone) {
         await(what, () -> {
             if (isDone.getAsBoolean()) {
                 return true;

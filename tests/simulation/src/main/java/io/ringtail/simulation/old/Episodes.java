@@ -33,20 +33,20 @@ final class Episodes {
     private static final int BACKED_UP_EDITS = 8;
 
     /** In this time the others replace a leader that is lost. */
-    private static final int ELECTION_MILLIS = 1_500;
+    static final int ELECTION_MILLIS = 1_500;
 
     private static final int SLEEP_DAYS_MAX = 90;
 
     /** Of so many replicas one may be away. */
     private static final int TOLERANT_REPLICAS = 3;
 
-    private final SimulatedWorld world;
+    final SimulatedWorld world;
     private final RandomGenerator random;
-    private final Journal journal;
-    private final KeyPool pool;
-    private final AgingCluster cluster;
-    private final Requester requester;
-    private final ModelClient client;
+    final Journal journal;
+    final KeyPool pool;
+    final AgingCluster cluster;
+    final Requester requester;
+    final ModelClient client;
     private final Edits edits;
     private final Lives lives;
 
@@ -54,7 +54,7 @@ final class Episodes {
     private @Nullable Trouble trouble;
 
     /** @param absent members that the client does not use meanwhile */
-    private record Trouble(List<Integer> absent, Runnable end) {}
+    record Trouble(List<Integer> absent, Runnable end) {}
 
     Episodes(
             SimulatedWorld world,
@@ -103,6 +103,10 @@ final class Episodes {
             }
         }
         finishUpgrade();
+        end();
+    }
+
+    void end() throws IOException {
         secondLife();
         for (int index : cluster.indexes()) {
             flush(index);
@@ -116,7 +120,7 @@ final class Episodes {
 
     // ---- episodes
 
-    private void secondLife() throws IOException {
+    void secondLife() throws IOException {
         work();
         rest();
         work();
@@ -287,7 +291,7 @@ final class Episodes {
         workWhileMoving(new Trouble(leaving, () -> leaving.forEach(cluster::endLeave)));
     }
 
-    private void workWhileMoving(Trouble move) throws IOException {
+    void workWhileMoving(Trouble move) throws IOException {
         trouble = move;
         if (cluster.isMixed()) {
             journal.reach(Milestone.MOVED_WHILE_MIXED);
@@ -358,7 +362,7 @@ final class Episodes {
         past.restoreSome(random, RESTORES);
     }
 
-    private void endTrouble() {
+    void endTrouble() {
         Trouble ended = trouble;
         trouble = null;
         if (ended != null) {
@@ -366,7 +370,7 @@ final class Episodes {
         }
     }
 
-    private void heal() {
+    void heal() {
         endTrouble();
         cluster.awaitCalm();
         lives.notePlacement(pool.all);
@@ -377,10 +381,15 @@ final class Episodes {
 
     // ---- the client's work
 
-    private void work() throws IOException {
+    void work() throws IOException {
         for (int left = EDITS_MAX / 2 + random.nextInt(EDITS_MAX); left > 0; left--) {
             step();
         }
+    }
+
+    void workDuring(Trouble begun) throws IOException {
+        trouble = begun;
+        work();
     }
 
     private void step() throws IOException {
@@ -460,7 +469,7 @@ final class Episodes {
                 .toList());
     }
 
-    private <T> T draw(List<T> choices) {
+    <T> T draw(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 }

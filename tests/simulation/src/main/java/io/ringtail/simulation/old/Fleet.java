@@ -31,9 +31,14 @@ record Fleet(int racks, int weightMax, int firstVersion, boolean hasSearch) {
         return new Fleet(racks, hasWeights && version >= ProtocolVersion.OWNERS_VOTE ? WEIGHT_MAX : 1, version, false);
     }
 
+    /** The same with the newest program, and with weights that leave no member without partitions. */
+    Fleet upgraded() {
+        return new Fleet(racks, Math.min(2, weightMax), ProtocolVersion.NEWEST, hasSearch);
+    }
+
     /** Racks mostly take turns, so some clusters have equal racks and others have not. */
-    NodeFactory.Site drawSite(RandomGenerator random, int machine) {
+    NodeFactory.Site drawSite(RandomGenerator random, int machine, String datacenter) {
         String rack = racks == 0 ? "" : "rack" + (random.nextInt(4) == 0 ? random.nextInt(racks) : machine % racks);
-        return new NodeFactory.Site(rack, weightMax == 1 ? 1 : 1 + random.nextInt(weightMax));
+        return new NodeFactory.Site(rack, weightMax == 1 ? 1 : 1 + random.nextInt(weightMax), datacenter);
     }
 }

@@ -19,9 +19,14 @@ final class KeyPool {
     final List<String> all;
     final List<String> strict;
 
-    KeyPool(RandomGenerator random, int firstNodes) {
+    static KeyPool draw(RandomGenerator random, int firstNodes) {
         // Only with few replicas do partitions leave a single node as it gets peers.
-        replicationFactor = REPLICATION_FACTORS[random.nextInt(firstNodes == 1 ? 4 : REPLICATION_FACTORS.length)];
+        return new KeyPool(
+                REPLICATION_FACTORS[random.nextInt(firstNodes == 1 ? 4 : REPLICATION_FACTORS.length)], random);
+    }
+
+    KeyPool(int replicationFactor, RandomGenerator random) {
+        this.replicationFactor = replicationFactor;
         // The names differ from run to run, and so do their partitions.
         int run = random.nextInt(1000);
         all = Stream.of(

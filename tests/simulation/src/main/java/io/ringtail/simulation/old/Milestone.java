@@ -39,5 +39,15 @@ public enum Milestone {
     /** A member joins, leaves or gets another weight meanwhile. */
     MOVED_WHILE_MIXED,
     /** An upgraded cluster has got teams, and had partitions to move for that. */
-    REGROUPED
+    REGROUPED,
+    DATACENTER_ADDED,
+    HOME_MOVED,
+    DATACENTER_REMOVED,
+    DEAD_DATACENTER_REMOVED,
+    /** The survivors have given a data center up, although they were no quorum. */
+    DATACENTER_LOST,
+    /** A data center that was given up returns, and is shut out. */
+    DATACENTER_FENCED,
+    /** A data center is added under the name of one that was lost or removed. */
+    DATACENTER_ADDED_ANEW
 }

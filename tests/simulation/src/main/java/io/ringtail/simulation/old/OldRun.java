@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -23,6 +24,9 @@ final class OldRun {
     /** A cluster of this size or more is costly, so all of these sizes share one chance. */
     private static final int LARGE = 7;
 
+    /** One seed in so many has data centers, unless the options name a size. */
+    private static final int DATACENTERS_EVERY = 6;
+
     private static final int[] FIRST_NODES = {1, 1, 1, 1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, LARGE};
 
     private final SimulatedWorld world;
@@ -32,16 +36,26 @@ final class OldRun {
     private final Requester requester;
     private final Episodes episodes;
     private final int firstNodes;
+    private final boolean hasDatacenters;
 
     OldRun(long seed, SimulationOptions options) {
         world = new SimulatedWorld(seed);
         RandomGenerator random = world.newRandom();
         journal = new Journal(world);
-        firstNodes = options.nodes() == 0 ? drawNodeCount(random) : options.nodes();
-        pool = new KeyPool(random, firstNodes);
+        hasDatacenters = options.flaws().isEmpty()
+                ? options.nodes() == 0 && seed % DATACENTERS_EVERY == 0
+                : !Collections.disjoint(options.flaws(), DatacenterEpisodes.FLAWS);
+        if (hasDatacenters) {
+            firstNodes = Math.min(3, 1 + (1 + random.nextInt(6)) / 2);
+            pool = new KeyPool(firstNodes, random);
+        } else {
+            firstNodes = options.nodes() == 0 ? drawNodeCount(random) : options.nodes();
+            pool = KeyPool.draw(random, firstNodes);
+        }
         // Racks, weights and upgrades would only make the runs rarer that show a planted flaw.
         Fleet fleet = options.flaws().isEmpty() ? Fleet.draw(new SplittableRandom(-seed)) : Fleet.UNIFORM;
-        cluster = new AgingCluster(world, journal, pool.keyspaces(), options.flaws(), fleet);
+        cluster = new AgingCluster(
+                world, journal, pool.keyspaces(), options.flaws(), hasDatacenters ? fleet.upgraded() : fleet);
         requester = new Requester(world);
         episodes = new Episodes(world, random, journal, pool, cluster, requester);
     }
@@ -95,7 +109,11 @@ final class OldRun {
     /** A command may have caught the error of a witness. That error is the cause of whatever has followed. */
     private void liveWitnessed() throws IOException {
         try {
-            episodes.live(firstNodes);
+            if (hasDatacenters) {
+                new DatacenterEpisodes(episodes).live();
+            } else {
+                episodes.live(firstNodes);
+            }
         } finally {
             world.witnesses().checkAgreed();
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ public final class SimulatedNetwork {
     private final long[] handledMessages = new long[(int) MEMBERS_MAX];
     private final long[] sentMessages = new long[(int) MEMBERS_MAX];
     private long pings;
+    private BiPredicate<SimulatedMachine, SimulatedMachine> areFar = (_, _) -> false;
+    private long distanceNanos;
+    private long farBytes;
     private long pulseMillis;
     private boolean pulses;
 
@@ -159,11 +163,23 @@ public final class SimulatedNetwork {
         if (slow != null) {
             latency += random.nextLong(slow);
         }
-        return world.nowNanos() + latency;
+        return world.nowNanos() + latency + (areFar.test(from, to) ? distanceNanos : 0);
+    }
+
+    /** Adds a fixed delay in each direction between some machines. */
+    public void distance(BiPredicate<SimulatedMachine, SimulatedMachine> between, long nanos) {
+        areFar = between;
+        distanceNanos = nanos;
+    }
+
+    /** What has been sent over the {@link #distance}. */
+    public long farBytes() {
+        return farBytes;
     }
 
     void sent(SimulatedMachine from, SimulatedMachine to, int messageCount, int byteCount) {
         sentMessages[from.index()] += messageCount;
+        farBytes += areFar.test(from, to) ? byteCount : 0;
         handledMessages[from.index()] += messageCount;
         handledMessages[to.index()] += messageCount;
         traffic = new Traffic(traffic.messages + messageCount, traffic.batches + 1, traffic.bytes + byteCount);

@@ -40,6 +40,7 @@ public record MemberCommands(Services services) {
     public static void register(CommandTable table, Services services) {
         MemberCommands commands = new MemberCommands(services);
         RecoverCommand.register(table, services);
+        DatacenterCommand.register(table, services);
         table.add("rt.leave", -1, commands::leave)
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, STALE, WORKER)
                 .docs(GROUP, SINCE, "O(N), N partitions", "Has this node hand over what it owns and leave the cluster, or stay after all.",

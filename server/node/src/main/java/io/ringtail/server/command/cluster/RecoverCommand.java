@@ -6,8 +6,8 @@ import static io.ringtail.server.command.CommandFlag.NO_MULTI;
 import static io.ringtail.server.command.CommandFlag.STALE;
 import static io.ringtail.server.command.CommandFlag.WORKER;
 
-import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.membership.ChangeOutcome;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
@@ -16,7 +16,10 @@ import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
 
-/** {@code RT.RECOVER}, which {@code ringtail recover} sends: a survivor becomes a cluster of its own. */
+/**
+ * {@code RT.RECOVER}, which {@code ringtail recover} sends: a survivor becomes a cluster of its own. Several survivors of
+ * dead data centers stay together, as with {@link DatacenterCommand}.
+ */
 final class RecoverCommand {
     private RecoverCommand() {}
 
@@ -44,14 +47,15 @@ final class RecoverCommand {
             }
         }
         ClusterNode node = NodeIds.member(services);
-        Liveness liveness = node.liveness();
-        // A survivor suspects the others, and no second node agrees that they are down.
+
         Recovery recovery = new Recovery(
-                node.ring(),
-                node.selfId(),
-                id -> !liveness.isDown(id) && !liveness.isSuspected(id),
-                node.partitionsCatchingUp() > 0);
+                node.ring(), node.selfId(), DatacenterLoss.isSilent(node).negate(), node.partitionsCatchingUp() > 0);
         recovery.requireLostMajority();
+        if (!recovery.deadDatacenters().isEmpty() && node.allSpeak(ProtocolVersion.HOMES_AND_LOSSES)) {
+            DatacenterLoss loss = new DatacenterLoss(node, recovery.deadDatacenters(), isPartial);
+            ReplyValues.write(call.reply(), loss.run(NodeIds.cluster(services), isDryRun));
+            return;
+        }
         if (!isDryRun) {
             if (!isPartial) {
                 recovery.requireAllKeys();

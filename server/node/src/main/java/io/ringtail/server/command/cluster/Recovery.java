@@ -7,7 +7,10 @@ import io.ringtail.cluster.topology.Topology;
 import io.ringtail.protocol.Printable;
 import io.ringtail.server.command.CommandException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +34,18 @@ record Recovery(Ring ring, long selfId, LongPredicate isUp, boolean mayHaveForgo
             throw new CommandException("ERR a majority of the nodes is up, so nothing is recovered. Start the dead"
                     + " nodes, with empty data directories if need be, or use RT.REMOVE");
         }
+    }
+
+    /** The data centers of the members that are down; empty unless these are whole, and several members are up. */
+    List<String> deadDatacenters() {
+        Map<Boolean, List<String>> byLife = ring.topology().members().stream()
+                .collect(Collectors.partitioningBy(
+                        member -> isUp.test(member.id()), Collectors.mapping(Member::datacenter, Collectors.toList())));
+        List<String> living = Objects.requireNonNull(byLife.get(true));
+        List<String> dead = Objects.requireNonNull(byLife.get(false));
+        return living.size() > 1 && Collections.disjoint(living, dead)
+                ? dead.stream().distinct().toList()
+                : List.of();
     }
 
     /** @throws CommandException if some keys have no replica on this node */

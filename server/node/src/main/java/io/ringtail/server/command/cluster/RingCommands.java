@@ -27,6 +27,7 @@ import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
@@ -167,6 +168,9 @@ public record RingCommands(Services services) {
         if (!keyspace.eviction().equals(Eviction.NONE)) {
             fields.add("maxmemory", keyspace.eviction().bytesMax())
                     .add("maxmemory-policy", keyspace.eviction().policy().text());
+        }
+        if (keyspace.hasHome()) {
+            fields.add("home", String.join(",", keyspace.home()));
         }
         if (keyspace.hasQuota()) {
             fields.add("quota", keyspace.quotaBytes());
@@ -317,7 +321,7 @@ public record RingCommands(Services services) {
                 .add("cluster-name", isMember ? topology.clusterName() : "")
                 .add("epoch", isMember ? topology.epoch() : 0)
                 .add("partitions", isMember ? topology.partitions() : 0)
-                .add("member", isMember && topology.indexOf(node.selfId()) >= 0)
+                .add("member", isMember && !topology.shutsOut(node.selfId()))
                 .add("frozen", node.isFrozen())
                 .add("refusal", Objects.requireNonNullElse(cluster.refusal(), ""))
                 .add("members", members.stream().map(RingCommands::describe).toList())
@@ -419,6 +423,14 @@ public record RingCommands(Services services) {
         List<Keyspace> next = new ArrayList<>(keyspaces);
         if (!next.removeIf(keyspace -> keyspace.prefix().equals(prefix))) {
             throw new IllegalArgumentException("there is no keyspace '" + prefix + "'");
+        }
+        // Nobody could tell afterwards which shards have taken over the entries of the keyspace's own leaders.
+        Keyspace gone = Placement.keyspace(keyspaces, prefix);
+        Keyspace heir = Placement.keyspace(next, prefix);
+        List<String> home = heir.home();
+        if (gone.replication().equals(heir.replication()) && !gone.home().equals(home)) {
+            throw new IllegalArgumentException("first give the keyspace the home that its keys will have: "
+                    + (home.isEmpty() ? "home \"\"" : "home " + String.join(",", home)));
         }
         return next;
     }

@@ -80,7 +80,8 @@ final class SlotMasters {
     /** @param stretches say which data centers serve, and who stands in where these have no replica that is up */
     private static List<Range> ofLeaders(Ring ring, List<Range> stretches, byte[] states) {
         Set<Integer> serving = stretches.stream().map(range -> ring.datacenters().of(range.master())).collect(Collectors.toSet());
-        List<List<Integer>> orders = LeaderOrder.of(ring, AlikeKeyspaces.of(ring).getFirst().replicas());
+        List<List<Integer>> orders =
+                LeaderOrder.of(ring, AlikeKeyspaces.of(ring).getFirst());
         int slotsEach = HashSlot.COUNT / orders.size();
         List<Range> ranges = new ArrayList<>();
         int stretch = 0;

@@ -1,0 +1,67 @@
+package io.ringtail.cluster.replication;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.transport.Calls;
+import io.ringtail.cluster.transport.ReplyPath;
+import io.ringtail.engine.record.WriteKind;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Takes a proposal back from the followers that hold it. Replicas near the leader accept a proposal long before the far
+ * ones can doubt its reads, so without this each such doubt would end with an unknown outcome.
+ *
+ * <p>Only for a proposal that nobody can have found committed. If a holder refuses, the next leader decides as usual.
+ * Confined to its loop.
+ */
+public final class Retraction {
+    private Retraction() {}
+
+    /** Removes the members that have dropped the proposal from its holders, and then runs a step. */
+    static void begin(Proposal proposal, Runnable then) {
+        ShardLoop at = proposal.shared.at;
+        WriteGroup answers = new WriteGroup();
+        answers.began();
+        answers.whenDone(() -> at.later(0, then));
+        MessageWriter request = Calls.begin(at.message, MessageType.RETRACT).writeLong(proposal.id);
+        for (Long member : new TreeSet<>(proposal.holders)) {
+            Consumer<MessageReader> replied = in -> {
+                if (Verdict.read(member, in, at.node.ringView) == Verdict.ACCEPTED) {
+                    proposal.holders.removeIf(member::equals);
+                }
+                answers.ended();
+            };
+            if (at.calls.ask(member, request, at.node.options.writeTimeoutMillis(), replied, _ -> answers.ended())) {
+                answers.began();
+            }
+        }
+        answers.ended();
+    }
+
+    public static void request(ShardLoop at, EntryLog log, ReplyPath from, long id, MessageReader in) {
+        long proposalId = in.readLong();
+        at.node.locked(() -> {
+            // A node that has started again does not know whom it has told.
+            boolean isDropped = log.find(proposalId) instanceof EntryLog.Held held
+                    && held.proposerId != 0
+                    && (!held.wasTold || at.node.has(Flaw.TOLD_ENTRY_RETRACTED));
+            if (isDropped) {
+                log.forget(proposalId);
+            }
+            at.afterLog(failure -> {
+                boolean isLogged = failure == null && at.node.store.refusal(WriteKind.URGENT) == null;
+                new Admission(at)
+                        .send(
+                                from,
+                                MessageType.RETRACT_REPLY,
+                                id,
+                                isDropped && isLogged ? Verdict.ACCEPTED : Verdict.DEPOSED);
+            });
+        });
+    }
+}
