@@ -215,7 +215,9 @@ final class Epochs {
         if (current == null || isStopped) {
             return;
         }
-        if (settings.flaws().contains(Flaw.LOST_MEMBER_SERVES) && topology.shutsOut(self)) {
+        if (settings.flaws().contains(Flaw.LOST_MEMBER_SERVES)
+                && topology.shutsOut(self)
+                && !current.decided().transition().isLeaving(self)) {
             return;
         }
         if (current.learn(topology)) {

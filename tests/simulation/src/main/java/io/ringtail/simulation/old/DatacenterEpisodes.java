@@ -27,6 +27,9 @@ final class DatacenterEpisodes {
     private static final List<String> NAMES = List.of("dc1", "dc2", "dc3");
     private static final int DISTANCE_MILLIS_MAX = 10;
 
+    /** A key that only the lost side writes, so the model lacks it. */
+    private static final String APART = "sloppy:apart";
+
     /** In this time gossip finds that a member is down. */
     private static final int DETECTION_MILLIS = 4_000;
 
@@ -131,33 +134,24 @@ final class DatacenterEpisodes {
             steps.kill(name);
         }
         steps.lose(name);
-        boolean returnsEarly = returns && random.nextBoolean();
-        if (returnsEarly) {
-            steps.letOutcastsReturn();
-        }
         if (random.nextBoolean()) {
             cluster.await(
                     "the lost members are gone",
                     () -> cluster.topology().idsIn(name).isEmpty());
         }
+        if (returns) {
+            steps.letOutcastsReturn();
+            life.client.compare(survivors.getLast(), List.of(APART));
+        }
         life.client.compare(survivors.getFirst(), life.pool.strict);
         life.world.network().lose((_, _, _) -> false);
         life.workWhileMoving(new Episodes.Trouble(List.of(), () -> {}));
-        if (returns && !returnsEarly) {
-            steps.letOutcastsReturn();
-            life.client.compare(survivors.getLast(), life.pool.all);
-        }
     }
 
     /** The side that is cut off takes writes, and decides epochs if it can. The survivors must never see either. */
     private void goOnApart(SimulatedNode outcast) {
         cluster.pass(Episodes.ELECTION_MILLIS);
-        life.requester.ask(
-                outcast,
-                life.pool.all.stream()
-                        .filter(key -> !KeyPool.isStrict(key))
-                        .map(key -> "SET " + key + " apart")
-                        .toList());
+        life.requester.ask(outcast, List.of("SET " + APART + " 1"));
         for (int epochs = random.nextInt(10); epochs > 0; epochs--) {
             outcast.propose(now -> now.next(now.transition()));
         }

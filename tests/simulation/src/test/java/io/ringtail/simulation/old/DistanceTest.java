@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.simulation.SimulatedNode;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +115,27 @@ class DistanceTest {
             cluster.ask(cluster.members.node(3), "LOCAL_QUORUM", "SET n 10");
 
             assertThat(cluster.ask(0, "INCR n")).isEqualTo("11");
+        }
+    }
+
+    @Test
+    void anEntryThatACandidateKnowsIsNotTakenBack() {
+        assertThat(incrementThatIsToldBeforeItsRetraction()).startsWith("TIMEOUT");
+        assertThat(incrementThatIsToldBeforeItsRetraction(Flaw.TOLD_ENTRY_RETRACTED))
+                .isEqualTo("11");
+    }
+
+    private static String incrementThatIsToldBeforeItsRetraction(Flaw... flaws) {
+        try (DistantCluster cluster = new DistantCluster("dc1:2,dc2:2", "dc1", flaws)) {
+            cluster.world.network().lose((_, to, type) -> {
+                if (type == MessageType.RETRACT.code()) {
+                    Leadership holder = cluster.members.node(to.index()).leadership();
+                    holder.log.tell(Set.copyOf(holder.local.shards().allStrict()), new MessageWriter());
+                }
+                return false;
+            });
+            cluster.ask(cluster.members.node(3), "LOCAL_QUORUM", "SET n 10");
+            return cluster.ask(0, "INCR n");
         }
     }
 
