@@ -185,7 +185,8 @@ final class BitfieldCommands {
         if (value > max) {
             return 1;
         } else if (value < min) {
-            return -1;
+            // Redis takes a value for too large if its distance to the upper limit overflows 64 bits.
+            return value <= Long.MIN_VALUE + max ? 1 : -1;
         } else if (increment > 0 && value > max - increment) {
             // max - increment does not wrap: max is not negative.
             return 1;

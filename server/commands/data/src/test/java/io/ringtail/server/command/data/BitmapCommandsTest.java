@@ -141,6 +141,16 @@ class BitmapCommandsTest {
     }
 
     @Test
+    void valuesNearTheLeastLongSaturateAtTheUpperLimitAsInRedis() {
+        tester.expect(
+                "BITFIELD k OVERFLOW SAT SET i37 17 -9223372036854775808 GET i37 17", "[:0 :68719476735]",
+                "BITFIELD a OVERFLOW SAT SET i8 0 -9223372036854775681 GET i8 0", "[:0 :127]",
+                "BITFIELD b OVERFLOW SAT SET i8 0 -9223372036854775680 GET i8 0", "[:0 :-128]",
+                "BITFIELD c OVERFLOW SAT SET i64 0 -9223372036854775808 GET i64 0", "[:0 :-9223372036854775808]",
+                "BITFIELD d OVERFLOW SAT INCRBY i8 0 -9223372036854775808", "[:-128]");
+    }
+
+    @Test
     void fieldsOverflowAsAsked() {
         tester.expect(
                 "BITFIELD k SET u8 0 300", "[:0]",
