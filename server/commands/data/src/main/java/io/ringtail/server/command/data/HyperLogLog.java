@@ -39,6 +39,7 @@ final class HyperLogLog {
 
     private static final byte[] EMPTY = {'H', 'Y', 'L', 'L', 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x7F, -1};
     private static final int ENCODING = 4;
+    private static final int COUNT_OFFSET = 8;
     private static final int BITS = 6;
     private static final int MASK = (1 << BITS) - 1;
     private static final int DENSE_SIZE = HEADER_SIZE + REGISTERS * BITS / 8;
@@ -81,6 +82,16 @@ final class HyperLogLog {
 
     static void markStale(byte[] bytes) {
         bytes[STALE_OFFSET] |= (byte) STALE;
+    }
+
+    /** See {@link HyperLogLogSiblings}. */
+    long origin() {
+        return (long) LONG.get(bytes, COUNT_OFFSET) & Long.MAX_VALUE;
+    }
+
+    /** Overwrites the cached count. The caller marks the count as stale afterwards. */
+    static void putOrigin(byte[] bytes, long origin) {
+        LONG.set(bytes, COUNT_OFFSET, origin);
     }
 
     // ---- adding

@@ -25,16 +25,18 @@ final class HyperLogLogAdd {
         Key key = call.key(1);
         Record record = call.record();
         boolean isDense = false;
+        long origin = 0;
         if (call.strings().read(key, record, call.part().bytes(0, HEADER_SIZE - 1))) {
             isDense = HyperLogLog.checkIsDense(record.valueArray(), record.valueOffset(), record.wholeValueSize());
         } else {
+            origin = HyperLogLogSiblings.originAfter(call, 1, record);
             record.clear();
         }
         boolean patches = isDense
                 && call.count() - FIRST_ELEMENT <= PATCHED_ELEMENTS_MAX
                 && !record.isCausal()
                 && !call.data().keepsSiblings(key);
-        boolean isChanged = patches ? patch(call, key, record) : rewrite(call, key, record);
+        boolean isChanged = patches ? patch(call, key, record) : rewrite(call, key, record, origin);
         if (isChanged) {
             call.changed(KeyEvent.PFADD, 1);
         }
@@ -68,14 +70,23 @@ final class HyperLogLogAdd {
     }
 
     /** Returns whether the value is new or a register has changed. */
-    private static boolean rewrite(Call call, Key key, Record record) {
+    private static boolean rewrite(Call call, Key key, Record record, long origin) {
         if (record.isPart()) {
             readAgain(call, key, record, 0, -1);
         }
         boolean isChanged = record.isEmpty();
         byte[] bytes = call.strings().scratch(HyperLogLog.capacityFor(record.valueSize()));
-        int size = isChanged ? HyperLogLog.putEmpty(bytes) : record.valueSize();
-        System.arraycopy(record.valueArray(), record.valueOffset(), bytes, 0, record.valueSize());
+        int size = record.valueSize();
+        if (record.isEmpty()) {
+            size = HyperLogLog.putEmpty(bytes);
+            HyperLogLog.putOrigin(bytes, origin);
+        } else if (HyperLogLogSiblings.areIn(record)) {
+            byte[] union = HyperLogLogSiblings.unite(call, record).bytes();
+            size = union.length;
+            System.arraycopy(union, 0, bytes, 0, size);
+        } else {
+            System.arraycopy(record.valueArray(), record.valueOffset(), bytes, 0, size);
+        }
         long sparseBytesMax = call.typeSettings().sparseBytesMax();
         for (int i = FIRST_ELEMENT; i < call.count(); i++) {
             int after = HyperLogLog.add(bytes, size, hash(call.request(), i), sparseBytesMax);

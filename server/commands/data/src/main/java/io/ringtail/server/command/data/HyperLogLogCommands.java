@@ -54,14 +54,19 @@ final class HyperLogLogCommands {
 
     /** Leaves in {@link Call#record} what the key holds; that is empty if it holds nothing. */
     private static HyperLogLog read(Call call, int key) {
-        Record record = call.readString(call.key(key), call.record()) ? call.record() : call.record().clear();
-        return new HyperLogLog(record.isEmpty() ? null : record.value(), call.typeSettings().sparseBytesMax());
+        if (call.readString(call.key(key), call.record())) {
+            return HyperLogLogSiblings.unite(call, call.record());
+        }
+        HyperLogLog empty = new HyperLogLog(null, call.typeSettings().sparseBytesMax());
+        HyperLogLog.putOrigin(empty.bytes(), HyperLogLogSiblings.originAfter(call, key, call.record()));
+        call.record().clear();
+        return empty;
     }
 
     /** Writes over what was read last. Of a dense one only the bytes that differ are written. */
     static void write(Call call, int key, byte[] bytes, int size) {
         Record before = call.record();
-        if (before.valueSize() != size) {
+        if (before.valueSize() != size || HyperLogLogSiblings.areIn(before)) {
             call.data().write(call.key(key), bytes, 0, size, before.expireAtMillis());
             return;
         }
