@@ -19,6 +19,7 @@
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-protocol</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-membership</artifactId></dependency>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-settings</artifactId></dependency>
+    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>

@@ -119,6 +119,8 @@ public final class ProtocolVersion {
 
     /** From which on a link that is not used may go without pings. */
     public static final int RESTING_LINKS = 14;
+    /** From which on frames may be compressed. */
+    public static final int COMPRESSED_FRAMES = 14;
 
     /** From which on the handshake names loops, so that answers may come over the answering loop's own link. */
     public static final int PAIRED_LINKS = 14;

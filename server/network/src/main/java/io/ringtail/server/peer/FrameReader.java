@@ -63,6 +63,16 @@ final class FrameReader {
         end += count;
     }
 
+    /** The same for the piece in the payload of a {@linkplain CompressedFrames compressed frame}. */
+    void feedCompressed(byte[] compressed, int offset, int size) {
+        int count = CompressedFrames.pieceSize(compressed, offset, size);
+        if (bytes.length - end < count) {
+            makeRoom(count);
+        }
+        CompressedFrames.expand(compressed, offset, size, bytes, end);
+        end += count;
+    }
+
     private void makeRoom(int count) {
         int kept = end - start;
         long needed = (long) kept + count;

@@ -22,6 +22,8 @@ final class Frames {
 
     /** A node of version 13 offers to pair connections by it. Without an answer it leaves them unpaired. */
     static final byte NAME = 78;
+    /** See {@link CompressedFrames}. */
+    static final byte COMPRESSED = (byte) 0xFE;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

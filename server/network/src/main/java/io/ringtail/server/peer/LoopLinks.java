@@ -274,7 +274,7 @@ public final class LoopLinks implements Transport {
             earlier.close();
         }
         IncomingLink link = new IncomingLink(this, socket, memberId, version, asking);
-        socket.establish(this, link, network.metrics().link(memberId), true);
+        socket.establish(this, link, network.metrics().link(memberId), version, true);
         incoming.add(link);
         if (outgoing.get(memberId) instanceof OutgoingLink own) {
             own.maybePair();

@@ -192,7 +192,7 @@ final class OutgoingLink implements PeerSocket.User {
         abandonAttempt();
         socket = connected;
         version = spoken;
-        connected.establish(links, this, counts, false);
+        connected.establish(links, this, counts, spoken, false);
         counts.clockAheadMillis = clockAheadMillis;
         upNanos = System.nanoTime();
         pings = newPings();

@@ -20,6 +20,10 @@ public final class PeerMetrics {
     public static final class Link {
         public final LongAdder messagesOut = new LongAdder();
         public final LongAdder bytesOut = new LongAdder();
+        /** The sent bytes that were compressed, and what became of them. {@link #bytesOut} includes the latter. */
+        public final LongAdder bytesBeforeCompression = new LongAdder();
+
+        public final LongAdder bytesAfterCompression = new LongAdder();
         /** Times the socket was written to, each with all messages of a turn. */
         public final LongAdder writes = new LongAdder();
 

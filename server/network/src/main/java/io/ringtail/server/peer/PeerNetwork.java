@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class PeerNetwork implements Links {
     private volatile long clusterId;
     private volatile IntSupplier oldestVersion = () -> Handshake.VERSION_MIN;
     private volatile VersionListener versionListener = (_, _, _) -> {};
+    private volatile LongPredicate compression = _ -> false;
     private volatile PeerSecrets secrets;
     private volatile Guard guard = new Guard(Protection.NONE, MemberKeys.inMemory());
     private volatile @Nullable Tls tls;
@@ -122,6 +124,11 @@ public final class PeerNetwork implements Links {
     public void versions(IntSupplier oldest, VersionListener listener) {
         oldestVersion = oldest;
         versionListener = listener;
+    }
+
+    /** Says by their ids which nodes get compressed frames. Each connection asks once in each turn that sends. */
+    public void compressTo(LongPredicate members) {
+        compression = members;
     }
 
     /** The links of the control loop. */
@@ -200,6 +207,10 @@ public final class PeerNetwork implements Links {
 
     PeerOptions options() {
         return options;
+    }
+
+    boolean compressesTo(long memberId) {
+        return compression.test(memberId);
     }
 
     int oldestVersion() {

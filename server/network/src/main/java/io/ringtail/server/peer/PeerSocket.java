@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import io.ringtail.cluster.message.MalformedMessageException;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.tls.Tls;
@@ -59,7 +60,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private LoopLinks links;
     private final PeerNetwork network;
     private final Channel channel;
-    private final FrameReader reader;
+    private final ExpandingReader reader;
     private final SendQueue queue;
     private final DelayLine delayed = new DelayLine(frame -> append(frame, 0, frame.length, false));
     private User user;
@@ -71,6 +72,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private boolean closing;
     private boolean closed;
     private boolean pausesReading;
+    private boolean mayCompress;
     private boolean waitsForMemory;
     private boolean inTurn;
     private boolean joinsLaterTurn;
@@ -90,7 +92,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         this.network = links.network();
         this.channel = channel;
         this.user = user;
-        this.reader = new FrameReader(network.receiveMemory(), Handshake.MESSAGE_SIZE_MAX);
+        this.reader = new ExpandingReader(network.receiveMemory());
         this.queue = new SendQueue(channel);
     }
 
@@ -140,7 +142,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
      * @param home of the loop that the connection stays on
      * @param pausesReading whether the peer is not read while it does not read itself
      */
-    void establish(LoopLinks home, User link, PeerMetrics.Link counts, boolean pausesReading) {
+    void establish(LoopLinks home, User link, PeerMetrics.Link counts, int version, boolean pausesReading) {
         this.links = home;
         this.user = link;
         this.counts = counts;
@@ -148,7 +150,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         heardMillis = links.pulseMillis();
         progressMillis = heardMillis;
         busyUntilMillis = heardMillis;
-        reader.payloadSizeMax(network.options().frameBytesMax());
+        mayCompress = version >= ProtocolVersion.COMPRESSED_FRAMES;
+        reader.establish(network.options().frameBytesMax(), mayCompress);
         counts.connects.increment();
         counts.connectedMillis = System.currentTimeMillis();
     }
@@ -190,7 +193,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     /** Whether nothing has come that is not dealt with, and nothing waits for the end of the turn. */
     boolean isQuiet() {
-        return reader.bufferedBytes() == 0 && !inTurn;
+        return reader.unfinished().bufferedBytes() == 0 && !inTurn;
     }
 
     /** Whether the last {@link #tick} has left nothing to look after, and nothing has come or gone since. */
@@ -213,7 +216,10 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        ByteBuf in = (ByteBuf) message;
+        receive((ByteBuf) message);
+    }
+
+    private void receive(ByteBuf in) {
         try {
             checkPass();
             if (!closing) {
@@ -221,7 +227,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             }
         } catch (FrameException | MalformedMessageException e) {
             network.metrics().malformed.increment();
-            String rest = reader.preview();
+            String rest = reader.unfinished().preview();
             fail("it sent " + e.getMessage() + (isEstablished() || rest.isEmpty() ? "" : ", bytes " + rest));
         } catch (OutOfMemoryError e) {
             fail("there is no memory for what it sends");
@@ -250,17 +256,17 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             heardMillis = links.pulseMillis();
         }
         int messages = 0;
-        while (!closing && reader.next()) {
+        while (!closing && reader.next() instanceof FrameReader frame) {
             messages++;
             if (network.faults().dropsFrom(peerId)) {
                 lostIn = true;
             } else if (lostIn) {
                 endCut();
             } else {
-                user.frame(reader.payload(), reader.payloadOffset(), reader.payloadSize());
+                user.frame(frame.payload(), frame.payloadOffset(), frame.payloadSize());
             }
         }
-        if (reader.awaitsMemory() && !waitsForMemory && !closing) {
+        if (reader.unfinished().awaitsMemory() && !waitsForMemory && !closing) {
             waitsForMemory = true;
             channel.config().setAutoRead(false);
             lookForMemory(System.nanoTime() + MEMORY_WAIT_NANOS);
@@ -282,11 +288,13 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
                     // It is this node that does not listen.
                     heardMillis = links.pulseMillis();
                     try {
-                        if (reader.findsMemory()) {
+                        if (reader.unfinished().findsMemory()) {
                             waitsForMemory = false;
                             channel.config().setAutoRead(!pausesReading || channel.isWritable());
+                            // The rest of a compressed message may have come already.
+                            receive(Unpooled.EMPTY_BUFFER);
                         } else if (System.nanoTime() - deadlineNanos > 0) {
-                            fail("it sent " + reader.noMemory().getMessage());
+                            fail("it sent " + reader.unfinished().noMemory().getMessage());
                         } else {
                             lookForMemory(deadlineNanos);
                         }
@@ -337,6 +345,9 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         }
         if (size >> 20 > 0) {
             busyUntilMillis = Math.max(busyUntilMillis, links.pulseMillis()) + (size >> 20) * MEBIBYTE_MILLIS;
+        }
+        if (mayCompress && counts != null && queue.messages() == 0 && network.compressesTo(peerId)) {
+            queue.compressTurn(counts);
         }
         try {
             queue.append(payload, offset, size);
@@ -389,10 +400,16 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         }
         if (counts != null) {
             counts.messagesOut.add(queue.messages());
-            counts.bytesOut.add(queue.turnBytes());
             counts.writes.increment();
         }
-        queue.flush();
+        try {
+            long writtenBytes = queue.flush();
+            if (counts != null) {
+                counts.bytesOut.add(writtenBytes);
+            }
+        } catch (OutOfMemoryError e) {
+            fail("there is no memory for what it is sent");
+        }
     }
 
     @Override

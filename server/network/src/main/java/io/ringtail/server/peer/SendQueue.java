@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class SendQueue {
     static final int CHUNK_SIZE = 256 << 10;
     private static final int SMALLEST_CHUNK = 512;
+    /** A smaller turn gains too little. The last message of a handshake is smaller, and has to stay plain. */
+    private static final int COMPRESSED_BYTES_MIN = 256;
 
     private final Channel channel;
     private final CRC32C crc = new CRC32C();
@@ -23,9 +25,18 @@ final class SendQueue {
     private int messages;
     private long appendedBytes;
     private long turnBytes;
+    /** How much smaller compression has made this turn so far. */
+    private long savedBytes;
+    /** Null unless this turn is compressed. */
+    private PeerMetrics.@Nullable Link compressionCounts;
 
     SendQueue(Channel channel) {
         this.channel = channel;
+    }
+
+    /** Has the frames up to the next {@link #flush} compressed. To be called before the first of them. */
+    void compressTurn(PeerMetrics.Link counts) {
+        compressionCounts = counts;
     }
 
     /** Appends a frame. When this throws, part of it may have been queued, and the connection is of no use any more. */
@@ -52,7 +63,7 @@ final class SendQueue {
         ByteBuf buffer = filling;
         if (buffer != null && buffer.maxWritableBytes() < count) {
             filling = null;
-            channel.write(buffer, channel.voidPromise());
+            write(buffer, compressionCounts);
             buffer = null;
         }
         if (buffer == null) {
@@ -60,6 +71,29 @@ final class SendQueue {
             filling = buffer;
         }
         return buffer;
+    }
+
+    /** Hands a buffer to the channel; compressed if there are counts for that. */
+    private void write(ByteBuf buffer, PeerMetrics.@Nullable Link counts) {
+        if (counts == null) {
+            channel.write(buffer, channel.voidPromise());
+            return;
+        }
+        int before = buffer.readableBytes();
+        int after = 0;
+        try {
+            while (buffer.isReadable()) {
+                ByteBuf frame = CompressedFrames.compressPiece(buffer, crc);
+                after += frame.readableBytes();
+                channel.write(frame, channel.voidPromise());
+            }
+        } finally {
+            buffer.release();
+        }
+        counts.bytesBeforeCompression.add(before);
+        counts.bytesAfterCompression.add(after);
+        savedBytes += before - after;
+        appendedBytes -= before - after;
     }
 
     /** Bytes that the system has not taken yet. */
@@ -74,7 +108,7 @@ final class SendQueue {
         return pending == null ? 0 : pending.totalPendingWriteBytes();
     }
 
-    /** Bytes appended since the connection began. */
+    /** Bytes appended since the connection began, less what compression has saved. */
     long appendedBytes() {
         return appendedBytes;
     }
@@ -89,17 +123,24 @@ final class SendQueue {
         return turnBytes;
     }
 
-    /** Writes what was appended since the last time, in one piece. */
-    void flush() {
+    /** Writes what was appended since the last time, in one piece. Returns how many bytes that took. */
+    long flush() {
         ByteBuf buffer = filling;
         filling = null;
+        if (buffer != null) {
+            write(buffer, turnBytes < COMPRESSED_BYTES_MIN ? null : compressionCounts);
+        }
+        long writtenBytes = turnBytes - savedBytes;
         // The next turn will be about as large as this one: its buffer need not grow by and by.
         firstCapacity = (int) Math.clamp(Long.highestOneBit(turnBytes) * 2, SMALLEST_CHUNK, CHUNK_SIZE);
         messages = 0;
         turnBytes = 0;
+        savedBytes = 0;
+        compressionCounts = null;
         if (buffer != null) {
-            channel.writeAndFlush(buffer, channel.voidPromise());
+            channel.flush();
         }
+        return writtenBytes;
     }
 
     /** Drops what has not been written. */

@@ -192,8 +192,19 @@ public final class ClusterDataSource implements DataSource {
                         events,
                         this::report));
         network.versions(node.clusterVersion()::reached, node::heardOfVersion);
+        network.compressTo(memberId -> isCompressed(configuration, node, memberId));
         network.control().listener(node.controlListener());
         network.control().turnStarter(new ControlTurn(control.loop().eventLoop(), network.control()));
+    }
+
+    private static boolean isCompressed(Configuration configuration, ClusterNode node, long memberId) {
+        return switch (configuration.text(Settings.PEER_COMPRESSION)) {
+            case "all" -> true;
+            case "datacenters" ->
+                node.isMember()
+                        && node.ring().datacenterOf(memberId) != node.ring().datacenterOf(node.selfId());
+            default -> false;
+        };
     }
 
     /**

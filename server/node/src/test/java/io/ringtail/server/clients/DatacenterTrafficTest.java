@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.server.peer.PeerMetrics;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.WireClient;
 import java.nio.file.Path;
@@ -64,6 +65,39 @@ class DatacenterTrafficTest {
                         assertThat(far.text("GET", "key" + (WRITES - 1))).isEqualTo(value);
                     }
                 }
+            }
+        }
+    }
+
+    @Test
+    void compressionIsForOtherDatacentersOrForAll(@TempDir Path directory) throws Exception {
+        try (LocalCluster cluster = new LocalCluster(directory)) {
+            for (String datacenter : List.of("dc1", "dc1", "dc2")) {
+                cluster.add("datacenter", datacenter, "peer-compression", "datacenters");
+            }
+            cluster.awaitShared();
+            PeerMetrics.Link near =
+                    cluster.view(0).traffic().link(cluster.node(1).selfId());
+            PeerMetrics.Link far =
+                    cluster.view(0).traffic().link(cluster.node(2).selfId());
+            String value = "v".repeat(VALUE_SIZE);
+            try (WireClient client = new WireClient(cluster.port(0))) {
+                assertThat(client.text("RT.CONSISTENCY", "WRITE", "ALL", "READ", "ALL"))
+                        .isEqualTo("OK");
+                for (String scope : List.of("datacenters", "all")) {
+                    assertThat(client.text("CONFIG", "SET", "peer-compression", scope))
+                            .isEqualTo("OK");
+                    for (int i = 0; i < WRITES; i++) {
+                        assertThat(client.text("SET", scope + i, value)).isEqualTo("OK");
+                        assertThat(client.text("GET", scope + i)).isEqualTo(value);
+                    }
+                    assertThat(near.bytesBeforeCompression.sum() > 0).isEqualTo(scope.equals("all"));
+                    assertThat(far.bytesBeforeCompression.sum() - far.bytesAfterCompression.sum())
+                            .isGreaterThan(VALUE_SIZE);
+                }
+                assertThat(client.text("INFO", "cluster"))
+                        .containsPattern("peer_bytes_before_compression:[1-9]")
+                        .containsPattern("peer_bytes_after_compression:[1-9]");
             }
         }
     }

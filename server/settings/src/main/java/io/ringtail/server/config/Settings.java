@@ -484,6 +484,11 @@ public final class Settings {
             SettingType.bytes(1 << 20, 1L << 30),
             Long.toString(64L << 20),
             "bytes that may wait to be sent on one connection to another node");
+    public static final Setting PEER_COMPRESSION = changeable(
+            "peer-compression",
+            SettingType.oneOf("none", "datacenters", "all"),
+            "none",
+            "which nodes get compressed messages: none, those of other data centers, or all");
     public static final Setting NODE_FRAME_BYTES_MAX = fixedAtStart(
             "node-frame-bytes-max",
             SettingType.bytes(1 << 20, 1L << 30),

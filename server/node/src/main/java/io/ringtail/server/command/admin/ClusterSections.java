@@ -117,6 +117,8 @@ record ClusterSections(Services services) {
                 .add("peer_messages_out", sumOfLinks(link -> link.messagesOut.sum()))
                 .add("peer_bytes_in", sumOfLinks(link -> link.bytesIn.sum()))
                 .add("peer_bytes_out", sumOfLinks(link -> link.bytesOut.sum()))
+                .add("peer_bytes_before_compression", sumOfLinks(link -> link.bytesBeforeCompression.sum()))
+                .add("peer_bytes_after_compression", sumOfLinks(link -> link.bytesAfterCompression.sum()))
                 .add("peer_socket_writes", sumOfLinks(link -> link.writes.sum()))
                 .add("peer_bytes_out_other_datacenters", isMember ? bytesToOtherDatacenters(node, links) : 0);
         if (isMember) {
