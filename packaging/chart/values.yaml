@@ -110,6 +110,10 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 
+# A prefix, as in "cart:". A pod is ready while it serves that keyspace, also when data centers are cut apart. "" is the
+# default keyspace, and null is all keyspaces.
+readinessKeyspace: null
+
 # How long a node may take to replay its log before Kubernetes starts it again.
 startupSeconds: 1800
 # How long a pod that is deleted goes on serving, so that Services stop sending clients to it first.

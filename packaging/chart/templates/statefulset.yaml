@@ -130,7 +130,11 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
+            {{- if kindIs "string" .Values.readinessKeyspace }}
+            httpGet: {path: "/readyz?keyspace={{ urlquery .Values.readinessKeyspace }}", port: metrics}
+            {{- else }}
             httpGet: {path: /readyz, port: metrics}
+            {{- end }}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 3

@@ -6,9 +6,11 @@ import io.ringtail.server.data.Recycling;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +31,13 @@ final class NodeTools {
         @Option(names = "--live", description = "any answer of the node will do")
         boolean isLiveEnough;
 
+        @Option(
+                names = "--keyspace",
+                paramLabel = "PREFIX",
+                description = "only the keyspace of this prefix has to be served; not for rolling restarts")
+        @Nullable
+        String keyspace;
+
         @Mixin
         ConnectionOptions connection = new ConnectionOptions();
 
@@ -39,7 +48,14 @@ final class NodeTools {
         @Override
         int run() throws IOException {
             try (RemoteServer server = RemoteServer.connect(connection.endpoint())) {
-                if (server.ask("RT.READY") instanceof Reply.Failure failure) {
+                Reply reply = keyspace == null
+                        ? server.ask("RT.READY", "STRICT")
+                        : server.ask("RT.READY", "KEYSPACE", keyspace.getBytes(StandardCharsets.UTF_8));
+                if (reply instanceof Reply.Failure refusal && refusal.text().startsWith("ERR wrong number")) {
+                    // A node before 0.5.0 takes no arguments, and is always strict.
+                    reply = server.ask("RT.READY");
+                }
+                if (reply instanceof Reply.Failure failure) {
                     System.out.println(Printable.line(failure.text()));
                     return isLiveEnough ? 0 : 1;
                 }

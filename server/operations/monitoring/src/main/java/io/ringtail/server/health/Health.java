@@ -17,6 +17,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.topology.TransitionGoal;
+import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.service.ClusterView;
@@ -25,6 +26,7 @@ import io.ringtail.server.command.service.Survey;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A start does not wait for members that are down, or for room on most disks.
  *   <li>A node waits for its share, and for the links of the others, only once after its start.
  * </ul>
+ *
+ * <p>A node without a majority may still serve some keyspaces. Balancers can ask for those. Restarts and Sentinels go by
+ * all keyspaces.
  *
  * <p>A clock is judged by the median of the other clocks, so not all can be wrong.
  *
@@ -63,6 +68,9 @@ public final class Health {
     private Stage stage = Stage.OPENING;
     private boolean isStarting = true;
     private Condition last = Condition.STARTING;
+    /** Made on demand, and dropped at the next look. */
+    private @Nullable ServedKeyspaces served;
+
     private long lookedNanos = System.nanoTime() - FRESH_NANOS;
 
     public Health(Services services) {
@@ -76,8 +84,8 @@ public final class Health {
 
     /** {@code RT.READY}, for balancers that speak RESP. */
     public void register(CommandTable table) {
-        table.add("rt.ready", 1, call -> {
-                    Condition condition = condition();
+        table.add("rt.ready", -1, call -> {
+                    Condition condition = askedBy(call);
                     if (condition != Condition.READY) {
                         throw new CommandException("NOTREADY " + condition.text());
                     }
@@ -89,7 +97,18 @@ public final class Health {
                         "0.3.0",
                         "O(N), N partitions",
                         "Tells whether this node can serve and may be counted on.",
-                        "");
+                        "[STRICT|KEYSPACE prefix]");
+    }
+
+    private Condition askedBy(Call call) {
+        if (call.count() == 1) {
+            return conditionForAnyKeyspace();
+        } else if (call.count() == 2 && call.is(1, "STRICT")) {
+            return condition();
+        } else if (call.count() == 3 && call.is(1, "KEYSPACE")) {
+            return conditionFor(call.bytes(2));
+        }
+        throw CommandException.SYNTAX;
     }
 
     /** The node has taken up its place. One that owns partitions by now is no newcomer. */
@@ -111,7 +130,51 @@ public final class Health {
         stage = Stage.STOPPING;
     }
 
-    /** What probes and balancers are told. */
+    /** Like {@link #condition}, but an active-active keyspace keeps a data center ready in a cut. */
+    private synchronized Condition conditionForAnyKeyspace() {
+        return despiteCut(condition(), ServedKeyspaces::servesActiveActive);
+    }
+
+    /** For the clients of one keyspace: that of the keys with this prefix. */
+    public synchronized Condition conditionFor(byte[] prefix) {
+        Condition ofAll = condition();
+        ClusterView cluster = services.data().cluster();
+        if (ofAll == Condition.READY && cluster != null) {
+            ServedKeyspaces now = served(cluster);
+            return now.readsSomeOf(now.keyspaceOf(prefix)) ? Condition.READY : Condition.CUT_OFF;
+        }
+        return despiteCut(ofAll, now -> now.servesInCut(now.keyspaceOf(prefix)));
+    }
+
+    private ServedKeyspaces served(ClusterView cluster) {
+        if (served == null) {
+            served = new ServedKeyspaces(cluster.node(), cluster.availability());
+        }
+        return served;
+    }
+
+    /** Overlooks a cut if the node serves enough. A handicap still counts. */
+    private Condition despiteCut(Condition ofAll, Predicate<ServedKeyspaces> isEnough) {
+        ClusterView cluster = services.data().cluster();
+        if (cluster == null
+                || !(ofAll == Condition.CUT_OFF || (ofAll == Condition.STARTING && startsInCut(cluster)))
+                || !isEnough.test(served(cluster))) {
+            return ofAll;
+        }
+        return services.data().writeRefusal() != null ? Condition.REFUSING_WRITES : handicap(cluster.node());
+    }
+
+    /** A node that starts and misses its own data center may be set up wrongly, and has to stop a rollout. */
+    private boolean startsInCut(ClusterView cluster) {
+        ClusterNode node = cluster.node();
+        return stage != Stage.OPENING
+                && node.isMember()
+                && node.clock().refusal() == null
+                && !reachesMost(node)
+                && served(cluster).reachesMostOfDatacenter();
+    }
+
+    /** The condition for all keyspaces. A rolling restart waits for it. */
     public synchronized Condition condition() {
         Condition own = ownCondition();
         ClusterView cluster = services.data().cluster();
@@ -132,6 +195,7 @@ public final class Health {
         }
         if (System.nanoTime() - lookedNanos >= FRESH_NANOS) {
             last = look();
+            served = null;
             lookedNanos = System.nanoTime();
         }
         return last;
@@ -204,14 +268,21 @@ public final class Health {
     }
 
     private Condition asReplica(ClusterNode node) {
+        Condition condition = handicap(node);
+        if (condition == Condition.READY || condition == Condition.UNREACHED) {
+            stage = condition == Condition.READY ? Stage.SETTLED : Stage.LINKING;
+        }
+        return condition;
+    }
+
+    private Condition handicap(ClusterNode node) {
         if (node.partitionsCatchingUp() > 0) {
             return Condition.CATCHING_UP;
         }
         if (isSuccessor(node) || (stage.compareTo(Stage.FILLING) <= 0 && awaitsPartitions(node))) {
             return Condition.FILLING;
         }
-        stage = stage == Stage.SETTLED || isLinked(node) ? Stage.SETTLED : Stage.LINKING;
-        return stage == Stage.SETTLED ? Condition.READY : Condition.UNREACHED;
+        return stage == Stage.SETTLED || isLinked(node) ? Condition.READY : Condition.UNREACHED;
     }
 
     private static boolean isSuccessor(ClusterNode node) {

@@ -77,7 +77,7 @@ final class Routes {
         }
         String method = http.method().equals(HttpMethod.HEAD) ? "GET" : http.method().name();
         if (method.equals("GET") && (path.equals("/livez") || path.equals("/readyz"))) {
-            return path.equals("/livez") ? probes.live() : CompletableFuture.completedFuture(probes.ready());
+            return path.equals("/livez") ? probes.live() : CompletableFuture.completedFuture(probes.ready(http.uri()));
         }
         if (services.configuration().differs(Settings.TLS_PORT) && !OptionalTls.isEncrypted(channel)) {
             return refuse(HttpResponseStatus.BAD_REQUEST, "Use HTTPS. Only /livez and /readyz are served without it.");
