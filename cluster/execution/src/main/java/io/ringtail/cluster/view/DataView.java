@@ -313,6 +313,12 @@ public final class DataView {
         } else {
             readState(key);
         }
+        if (overlay.isAlone() && siblings.overflows() && siblings.isSoleValue()) {
+            // No floor can replace the actors of earlier expiries while the value is older than they are.
+            byte[] value = read.value();
+            write(key, value, 0, value.length, expireAtMillis, null);
+            return;
+        }
         elements.expire(key, read, () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis)));
     }
 
@@ -363,7 +369,14 @@ public final class DataView {
         if (inode != null) {
             readState(key);
         }
-        writeState(key, siblings.delete(nowMillis(), seen));
+        boolean dropsActors = seen == null && overlay.isAlone() && siblings.overflows();
+        Record made = siblings.delete(nowMillis(), seen);
+        if (dropsActors) {
+            // No other node holds a concurrent write, so a plain tombstone can stand for all actors.
+            overlay.write(key, outgoing.setTombstone(made.maxHlc(), actor), false);
+        } else {
+            writeState(key, made);
+        }
     }
 
     /** Whether a change of the number that was read is an {@link #increment}. If not, the new number is written. */

@@ -69,6 +69,19 @@ public final class SiblingWriter {
         sawAll = commit.maybeBury(key, state) || held == null;
     }
 
+    /** Whether a write would leave too many actors in the context of the state. */
+    boolean overflows() {
+        int count = state.isCausal() ? state.causal().actorCount() : 0;
+        return count > Record.MAX_ACTORS
+                || (count == Record.MAX_ACTORS
+                        && state.causal().context().vector().indexOf(actor) < 0);
+    }
+
+    /** Whether a causal state is one string, without siblings or counts. */
+    boolean isSoleValue() {
+        return state.causal().siblingCount() == 1 && !state.isCollection() && !state.hasCounts();
+    }
+
     /** Writes what was made last. */
     void stage(Overlay overlay, Key key, Record made) {
         boolean isPrunedAlone = pruned && overlay.isAlone();
