@@ -313,13 +313,7 @@ public final class DataView {
         } else {
             readState(key);
         }
-        if (overlay.isAlone() && siblings.overflows() && siblings.isSoleValue()) {
-            // No floor can replace the actors of earlier expiries while the value is older than they are.
-            byte[] value = read.value();
-            write(key, value, 0, value.length, expireAtMillis, null);
-            return;
-        }
-        elements.expire(key, read, () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis)));
+        elements.expire(key, read, () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis, isAlone())));
     }
 
     /**
@@ -369,14 +363,7 @@ public final class DataView {
         if (inode != null) {
             readState(key);
         }
-        boolean dropsActors = seen == null && overlay.isAlone() && siblings.overflows();
-        Record made = siblings.delete(nowMillis(), seen);
-        if (dropsActors) {
-            // No other node holds a concurrent write, so a plain tombstone can stand for all actors.
-            overlay.write(key, outgoing.setTombstone(made.maxHlc(), actor), false);
-        } else {
-            writeState(key, made);
-        }
+        writeState(key, siblings.delete(nowMillis(), seen, isAlone()));
     }
 
     /** Whether a change of the number that was read is an {@link #increment}. If not, the new number is written. */

@@ -70,7 +70,7 @@ public final class SiblingWriter {
     }
 
     /** Whether a write would leave too many actors in the context of the state. */
-    boolean overflows() {
+    private boolean overflows() {
         int count = state.isCausal() ? state.causal().actorCount() : 0;
         return count > Record.MAX_ACTORS
                 || (count == Record.MAX_ACTORS
@@ -78,14 +78,14 @@ public final class SiblingWriter {
     }
 
     /** Whether a causal state is one string, without siblings or counts. */
-    boolean isSoleValue() {
+    private boolean isSoleValue() {
         return state.causal().siblingCount() == 1 && !state.isCollection() && !state.hasCounts();
     }
 
     /** Writes what was made last. */
     void stage(Overlay overlay, Key key, Record made) {
         boolean isPrunedAlone = pruned && overlay.isAlone();
-        if (isPrunedAlone && !made.isCollection()) {
+        if (isPrunedAlone && made.isCausal() && !made.isCollection()) {
             // The merge with the stored record would bring the pruned actors back, but a floor takes their place for
             // good. It hides no write, because no other node can hold an older one.
             made.hideAllSuperseded(actor);
@@ -117,9 +117,15 @@ public final class SiblingWriter {
         return seen == null || flaws.contains(Flaw.CONTEXT_IGNORED) ? read() : seen;
     }
 
-    Record delete(long nowMillis, @Nullable Context seen) {
+    Record delete(long nowMillis, @Nullable Context seen, boolean isAlone) {
         Context by = seen == null ? read() : seen;
         long hlc = tick(nowMillis, state, by);
+        if (isAlone && seen == null && overflows()) {
+            // No other node holds a concurrent write, so a plain tombstone can stand for all actors.
+            counters.pruned.increment();
+            pruned = true;
+            return state.setTombstone(hlc, actor);
+        }
         return checked(state.addTombstone(hlc, actor, by));
     }
 
@@ -128,7 +134,12 @@ public final class SiblingWriter {
         return sawAll ? null : read;
     }
 
-    Record expire(long nowMillis, long expireAtMillis) {
+    Record expire(long nowMillis, long expireAtMillis, boolean isAlone) {
+        if (isAlone && overflows() && isSoleValue()) {
+            // No floor can replace the actors of earlier expiries while the value is older than they are.
+            byte[] value = state.value();
+            return write(nowMillis, null, value, 0, value.length, expireAtMillis);
+        }
         return checked(state.expire(tick(nowMillis, state, null), actor, expireAtMillis, nowMillis));
     }
 

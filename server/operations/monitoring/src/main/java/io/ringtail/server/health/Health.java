@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node waits for its share, and for the links of the others, only once after its start.
  * </ul>
  *
- * <p>A node without a majority may still serve some keyspaces. Balancers can ask for those. Restarts and Sentinels go by
- * all keyspaces.
+ * <p>A node without a majority may still serve some keyspaces. Balancers can ask for those. Restarts and Sentinels go
+ * by all keyspaces.
  *
  * <p>A clock is judged by the median of the other clocks, so not all can be wrong.
  *
