@@ -97,11 +97,16 @@ public final class Simulation {
     private final Map<String, Long> everSettled = new HashMap<>();
 
     public Simulation(long seed, SimulationOptions options, NodeFactory factory) {
-        this(seed, options, factory, SyncPolicy.ALWAYS, false);
+        this(seed, options, factory, SyncPolicy.ALWAYS, false, false);
     }
 
     private Simulation(
-            long seed, SimulationOptions options, NodeFactory factory, SyncPolicy syncPolicy, boolean hasSearch) {
+            long seed,
+            SimulationOptions options,
+            NodeFactory factory,
+            SyncPolicy syncPolicy,
+            boolean hasSearch,
+            boolean wantsHome) {
         this.options = options;
         this.syncPolicy = syncPolicy;
         this.world = new SimulatedWorld(seed);
@@ -114,8 +119,18 @@ public final class Simulation {
         this.deployment = hasSearch
                 ? Deployment.withSearch(new SplittableRandom(seed), syncPolicy)
                 : Deployment.draw(new SplittableRandom(seed), nodes, syncPolicy);
-        this.cluster = new SimulatedCluster(world, factory, options, workload.keyspaces(), workload.leastMembers(),
-                1 + random.nextInt(2), mending(seed), deployment);
+        List<String> home = wantsHome && hasDatacenters && !deployment.isMixed()
+                ? List.of(Workload.datacenterName((int) (seed & 1)))
+                : List.of();
+        this.cluster = new SimulatedCluster(
+                world,
+                factory,
+                options,
+                workload.keyspaces().stream().map(each -> each.withHome(home)).toList(),
+                workload.leastMembers(),
+                1 + random.nextInt(2),
+                mending(seed),
+                deployment);
     }
 
     /** The kinds that there can be in this run. */
@@ -170,8 +185,13 @@ public final class Simulation {
         boolean isSingle = choices.nextInt(SINGLE_NODE_ONE_IN) == 0 && options.nodes() == 0;
         SyncPolicy syncPolicy = choices.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
         StrictWorkload.Kind workload = WorkloadChoice.of(seed, options.workloads(), choices);
-        Simulation simulation = new Simulation(seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy,
-                workload == StrictWorkload.Kind.SEARCH || workload == StrictWorkload.Kind.FEED);
+        Simulation simulation = new Simulation(
+                seed,
+                isSingle ? options.withNodes(1) : options,
+                factory,
+                syncPolicy,
+                workload == StrictWorkload.Kind.SEARCH || workload == StrictWorkload.Kind.FEED,
+                seed % 3 != 0);
         return simulation.run(() -> simulation.workStrictly(workload));
     }
 

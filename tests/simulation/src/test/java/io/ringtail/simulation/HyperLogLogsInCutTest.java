@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Five nodes are cut into two and three. With four replicas, both sides hold each key and one node does not. */
 final class HyperLogLogsInCutTest {
@@ -21,16 +22,12 @@ final class HyperLogLogsInCutTest {
     private static final int LEFT = 0;
     private static final int RIGHT = 2;
 
-    private final Stage stage = Stage.withKeyspace(
-            new Keyspace(
-                    "",
-                    Replication.of(4),
-                    ConsistencyLevel.QUORUM,
-                    ConsistencyLevel.QUORUM,
-                    true,
-                    ConflictPolicy.SIBLINGS),
-            NODES,
-            1);
+    private Stage stage;
+
+    private void start(ConflictPolicy policy) {
+        ConsistencyLevel level = ConsistencyLevel.QUORUM;
+        stage = Stage.withKeyspace(new Keyspace("", Replication.of(4), level, level, true, policy), NODES, 1);
+    }
 
     @AfterEach
     void close() {
@@ -71,8 +68,10 @@ final class HyperLogLogsInCutTest {
         }
     }
 
-    @Test
-    void additionsOfBothSidesCount() {
+    @ParameterizedTest
+    @EnumSource
+    void additionsOfBothSidesCount(ConflictPolicy policy) {
+        start(policy);
         run(LEFT, "PFADD sparse old", "PFADD dense old", "PFDEBUG TODENSE dense", "PFADD reused old", "DEL reused");
         run(LEFT, "PFADD expired old", "PEXPIRE expired 10");
         cut(true);
@@ -98,8 +97,37 @@ final class HyperLogLogsInCutTest {
         assertCount("{new}renamed", 40);
     }
 
-    @Test
-    void laterWritesReplaceAllSiblings() {
+    @ParameterizedTest
+    @EnumSource
+    void expiriesOnBothSidesKeepTheUnion(ConflictPolicy policy) {
+        start(policy);
+        run(LEFT, "PFADD visitors old", "PFADD kept old", "EXPIRE kept 1000");
+        cut(true);
+        for (int side : new int[] {LEFT, RIGHT}) {
+            run(
+                    side,
+                    "PFADD visitors a" + side,
+                    "EXPIRE visitors 100",
+                    "PFADD visitors b" + side,
+                    "EXPIRE visitors 40",
+                    "PFADD kept a" + side);
+        }
+        cut(false);
+        assertCount("visitors", 5);
+        run(LEFT, "PERSIST kept", "PFADD kept more", "PFADD visitors more");
+        assertThat(stage.ask(RIGHT, "TTL kept")).isEqualTo("-1");
+        assertCount("kept", 4);
+        assertCount("visitors", 6);
+        stage.pass(40_000);
+        assertCount("visitors", 0);
+        run(RIGHT, "PFADD visitors anew");
+        assertCount("visitors", 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void laterWritesReplaceAllSiblings(ConflictPolicy policy) {
+        start(policy);
         run(LEFT, "PFADD deleted old", "FLUSHALL");
         cut(true);
         for (String key : new String[] {"deleted", "set", "expired"}) {
@@ -120,8 +148,10 @@ final class HyperLogLogsInCutTest {
         assertThat(stage.ask(LEFT, "PFCOUNT text")).startsWith("WRONGTYPE");
     }
 
-    @Test
-    void keyThatOneSideFillsAnewGetsNoOldRegistersBack() {
+    @ParameterizedTest
+    @EnumSource
+    void keyThatOneSideFillsAnewGetsNoOldRegistersBack(ConflictPolicy policy) {
+        start(policy);
         String[] keys = {"early", "late", "expired", "{late}merged"};
         for (String key : keys) {
             run(LEFT, "PFADD " + key + elements("old", 10));
@@ -134,14 +164,18 @@ final class HyperLogLogsInCutTest {
         cut(false);
 
         for (String key : keys) {
-            assertCount(key, 1);
+            // Where the last write wins, an addition that is later than the deletion stays, with all that it has seen.
+            int count = policy == ConflictPolicy.LWW && key.equals("late") ? 12 : 1;
+            assertCount(key, count);
             run(RIGHT, "PFADD " + key + " c");
-            assertCount(key, 2);
+            assertCount(key, count + 1);
         }
     }
 
-    @Test
-    void noAdditionIsLostWhileCutsComeAndGo() {
+    @ParameterizedTest
+    @EnumSource
+    void noAdditionIsLostWhileCutsComeAndGo(ConflictPolicy policy) {
+        start(policy);
         long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         List<CompletableFuture<String>> replies = new ArrayList<>();

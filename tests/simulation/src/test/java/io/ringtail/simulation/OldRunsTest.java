@@ -48,11 +48,11 @@ final class OldRunsTest {
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 29",
         "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 18",
         "OLD_COPY_BELIEVED, KeysMatchModel, 62",
-        "SURVIVORS_COUNT_MAJORITY, KeysMatchModel, 1",
-        "SURVIVORS_NOT_EQUALIZED, KeysMatchModel, 1",
-        "LOST_MEMBER_DELIVERS_HINTS, KeysMatchModel, 1",
-        "LOST_MEMBER_SERVES, LostMembersAreFenced, 1",
-        "LOSS_WITHOUT_EPOCH_GAP, LostMembersAreFenced, 1"
+        "SURVIVORS_COUNT_MAJORITY, KeysMatchModel, 2",
+        "SURVIVORS_NOT_EQUALIZED, KeysMatchModel, 11",
+        "LOST_MEMBER_DELIVERS_HINTS, KeysMatchModel, 12",
+        "LOST_MEMBER_SERVES, LostMembersAreFenced, 4",
+        "LOSS_WITHOUT_EPOCH_GAP, LostMembersAreFenced, 9"
     })
     void aFlawThatOnlyAgeShowsIsFoundInTheData(Flaw flaw, String checker, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withFlaws(Set.of(flaw));

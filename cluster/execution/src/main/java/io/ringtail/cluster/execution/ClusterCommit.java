@@ -12,6 +12,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.replica.UnappliedKeys;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.sloppy.RecordWrites;
 import io.ringtail.cluster.strict.BlindWrites;
 import io.ringtail.cluster.strict.BorrowedLocks;
@@ -129,6 +130,15 @@ final class ClusterCommit implements Commit {
             throw new QuorumException("NOREPLICAS this node carries the command out and is no replica of one of its"
                     + " keys, whose siblings are kept or which is a set; nothing was written to that");
         }
+    }
+
+    @Override
+    public boolean mayMeetRivals(Key key) {
+        Shards shards = peers.local().shards();
+        return !context.client().isLed()
+                && (shards.keyspace(key).sloppy() || shards.ring.datacenters().areSeveral())
+                && context.client().locks.holds(key.slot())
+                && context.isReplicaOf(key);
     }
 
     @Override

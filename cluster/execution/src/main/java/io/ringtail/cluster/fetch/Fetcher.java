@@ -246,7 +246,7 @@ public final class Fetcher {
                 && client.locks.slot() == key.slot()
                 && client.findings().missedPages() == 0
                 && shards.of(key) == shard
-                && shards.isPlain(key, client.fetchLevel(), false)
+                && shards.letsLeaderReadAlone(key, client.fetchLevel())
                 && shards.stamps.of(key) instanceof SlotStamp stamp
                 && (stamp.isStill(client.locks.currentBase()) || local.has(Flaw.LEADER_READS_ALONE));
     }

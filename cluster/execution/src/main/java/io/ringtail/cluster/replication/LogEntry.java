@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,6 +172,8 @@ public final class LogEntry {
     public boolean isSettled(Shards shards) {
         List<Boolean> areOver = new ArrayList<>(fenceCount);
         forEachFence(shards, (shard, term) -> areOver.add(shard.established() > term));
-        return areOver.isEmpty() || areOver.contains(true);
+        return areOver.isEmpty()
+                || areOver.contains(true)
+                || IntStream.range(0, fenceCount).anyMatch(i -> shards.hadSuccessor(shardId(i), term(i)));
     }
 }

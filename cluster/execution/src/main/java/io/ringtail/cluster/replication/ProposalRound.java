@@ -249,7 +249,10 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
 
     @Override
     public int lackingOf(List<Long> replicas) {
-        return way instanceof CommitWay.TwoPhase ? votes.lackingOf(replicas) : 2 * Delegate.REPLICAS_MAX;
+        // A closed round counts doubters as if their reads were confirmed.
+        return way instanceof CommitWay.TwoPhase && phase != Voting.CLOSED
+                ? votes.lackingOf(replicas)
+                : 2 * Delegate.REPLICAS_MAX;
     }
 
     @Override

@@ -222,6 +222,13 @@ public final class Shards {
                 .toList();
     }
 
+    /** Whether a shard that this ring has no more had a later leader than that of a term. */
+    public boolean hadSuccessor(long shardId, long term) {
+        return term <= lastFormerTerm
+                && !heirsOf(shardId).isEmpty()
+                && node.shard(shardId).established() > term;
+    }
+
     public Shard of(Key key) {
         return seat(key).shard;
     }
@@ -286,6 +293,15 @@ public final class Shards {
     public boolean isPlain(Key key, @Nullable ConsistencyLevel asked, boolean writes) {
         return ignoresWeakWrites(key, asked, writes)
                 || (node.hasDelegates() && isMajorityAcrossDatacenters(key, asked, writes));
+    }
+
+    /**
+     * Whether a command may build an entry on its leader's store before a majority has confirmed that store. The next
+     * leader may finish such an entry although it has missed a weak write. Where the level promises to meet weak
+     * writes, only a keyspace with a home makes that trade.
+     */
+    public boolean letsLeaderReadAlone(Key key, @Nullable ConsistencyLevel asked) {
+        return ignoresWeakWrites(key, asked, false) || (keyspace(key).hasHome() && isPlain(key, asked, false));
     }
 
     /**

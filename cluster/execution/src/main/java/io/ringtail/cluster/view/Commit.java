@@ -32,6 +32,11 @@ public interface Commit extends ChangeSink {
         check(key);
     }
 
+    /** Whether the other side of a cut may write the key too, and this node could make a causal state of it. */
+    default boolean mayMeetRivals(Key key) {
+        return false;
+    }
+
     /** In a cluster: whether the command has read this node's store, as the leader of the key. */
     default boolean holdsOnlyWhatWasRead(Key key) {
         return false;

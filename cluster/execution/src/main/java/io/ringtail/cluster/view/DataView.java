@@ -343,6 +343,11 @@ public final class DataView {
         return siblings.keepsSiblings(key);
     }
 
+    /** The same for a value whose siblings can be united, so that no client ever has to choose among them. */
+    public boolean keepsSiblingsToUnite(Key key) {
+        return keepsSiblings(key) || overlay.commit().mayMeetRivals(key);
+    }
+
     /**
      * Stores a value in place of the siblings that {@code seen} has seen; others stay beside it.
      *

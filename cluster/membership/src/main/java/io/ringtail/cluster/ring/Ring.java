@@ -205,6 +205,14 @@ public final class Ring {
                 .anyMatch(receiver -> receiver == member);
     }
 
+    /** The same, unless the member is an old replica that only gets what the other old ones have. */
+    public boolean isNewTo(long memberId, int partition) {
+        int member = topology.indexOf(memberId);
+        return topology.keyspaces().stream()
+                .map(each -> replicasOf(each, partition))
+                .anyMatch(set -> set.contains(member) && !set.isBefore(member));
+    }
+
     private static int sortedDistinct(int[] values) {
         Arrays.sort(values);
         int count = 0;

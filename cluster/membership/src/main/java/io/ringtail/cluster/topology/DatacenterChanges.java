@@ -121,7 +121,7 @@ public final class DatacenterChanges {
 
     /**
      * Gives members up. A data center that has no other members leaves all keyspaces. A keyspace that had replicas
-     * nowhere else begins anew, empty, in the data center of the first survivor.
+     * nowhere else begins anew in the data center of the first survivor.
      *
      * @param skipsEpochs whether the lost members could decide epochs by themselves
      */

@@ -124,7 +124,7 @@ public final class CatchUp {
     private @Nullable List<RepairJobs.Job> jobsIfReady(Means means, Ring ring, int partition) {
         if (!amnesia.covers(partition)
                 || !ring.stores(selfId, partition)
-                || ring.receives(selfId, partition)
+                || ring.isNewTo(selfId, partition)
                 || !means.isReelected.test(partition)) {
             return null;
         }

@@ -280,7 +280,8 @@ public final class Rebalancer {
         if (now - epochBeganNanos < TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS)) {
             return;
         }
-        List<Transition.Move> moves = Steps.next(to, cluster.liveness()::isDown, cluster::isUnderstood);
+        List<Transition.Move> moves =
+                Steps.urgentFirst(ring, Steps.next(to, cluster.liveness()::isDown, cluster::isUnderstood));
         if (!moves.isEmpty()) {
             if (areAllClean(topology)) {
                 propose(topology, to.begun(moves));

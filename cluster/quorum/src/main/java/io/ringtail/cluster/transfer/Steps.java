@@ -38,6 +38,17 @@ final class Steps {
         return isAtOnce ? all : all.subList(0, Math.min(all.size(), Transition.MAX_MOVES));
     }
 
+    /** Keys whose replicas are all lost are out of service until their move has ended, so no other move delays it. */
+    static List<Transition.Move> urgentFirst(Ring ring, List<Transition.Move> moves) {
+        List<Transition.Move> urgent = moves.stream()
+                .filter(move -> move.newOwner() != 0
+                        && ring.topology().keyspaces().stream()
+                                .anyMatch(each ->
+                                        ring.replicasOf(each, move.partition()).count() == 0))
+                .toList();
+        return urgent.isEmpty() || ring.topology().transition().lostIds().isEmpty() ? moves : urgent;
+    }
+
     /** Whether a new owner or follower is down, and keys lack a quorum that their old replicas alone would have. */
     static boolean aDeadOwnerCostsAQuorum(Ring ring, LongPredicate isDown) {
         Topology topology = ring.topology();

@@ -294,6 +294,10 @@ final class AgingCluster implements AutoCloseable {
     }
 
     void start(int index) {
+        await("a node starts", switchOn(index)::isReady);
+    }
+
+    SimulatedNode switchOn(int index) {
         NodeFactory.Site site = Objects.requireNonNull(sites.get(index));
         int version = older.contains(index) ? fleet.firstVersion() : ProtocolVersion.NEWEST;
         Program program = new Program(version, syncPolicy, fleet.hasSearch());
@@ -308,7 +312,7 @@ final class AgingCluster implements AutoCloseable {
         members.put(index, node);
         node.store().holdCompactions(random.nextInt(3) != 0);
         node.start();
-        await("a node starts", node::isReady);
+        return node;
     }
 
     /** Stops a member in order, kills it, or cuts its power if that loses no write. */

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 final class DatacenterSteps implements AutoCloseable {
     static final String FENCE_CHECKER = "LostMembersAreFenced";
 
-    private static final long FENCE_MILLIS = 5_000;
+    private static final long FENCE_MILLIS = 3_000;
+    private static final long RESTART_MILLIS = 2_000;
 
     private final SimulatedWorld world;
     private final AgingCluster cluster;
@@ -119,16 +120,29 @@ final class DatacenterSteps implements AutoCloseable {
         cluster.await("the survivors go on", () -> ids.stream().allMatch(cluster.topology()::shutsOut));
     }
 
-    /** Ends the cut, and proves {@value #FENCE_CHECKER}: the nodes that return stop serving, and no other does. */
+    /** Ends the cut, and proves {@value #FENCE_CHECKER}: only the nodes that return stop serving, and for good. */
     void letOutcastsReturn() {
         cutOutcasts(false);
         cluster.pass(FENCE_MILLIS);
+        checkFence();
+        outcasts.replaceAll((index, node) -> {
+            cluster.machine(index).crash(false);
+            node.crash();
+            cluster.switchOn(index);
+            return cluster.disown(index);
+        });
+        cluster.pass(RESTART_MILLIS);
+        checkFence();
+        journal.reach(Milestone.DATACENTER_FENCED);
+        switchOutcastsOff();
+    }
+
+    private void checkFence() {
+
         if (outcasts.values().stream().anyMatch(SimulatedNode::isReady)
                 || !cluster.running().stream().allMatch(SimulatedNode::isReady)) {
             throw new BrokenPromise(FENCE_CHECKER, "the returned data center", "the wrong nodes serve");
         }
-        journal.reach(Milestone.DATACENTER_FENCED);
-        switchOutcastsOff();
     }
 
     private void switchOutcastsOff() {

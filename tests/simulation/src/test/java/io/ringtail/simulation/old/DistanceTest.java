@@ -110,6 +110,22 @@ class DistanceTest {
     }
 
     @Test
+    void withoutAHomeACommandInACutOverwritesNoWeakWriteThatItMustMeet() {
+        try (DistantCluster cluster = new DistantCluster("dc1:2,dc2:2", "\"\"")) {
+            int leader = cluster.leaderOf("n");
+            SimulatedNode far = cluster.members.node(3 - leader);
+            cluster.world.network().lose((from, to, _) -> from.index() / 2 != to.index() / 2);
+            assertThat(cluster.ask(far, "LOCAL_QUORUM", "SET n 100")).isEqualTo("OK");
+            cluster.members.pass(5);
+            cluster.ask(leader, "INCR n");
+            cluster.world.network().lose((_, _, _) -> false);
+            cluster.members.awaitCalm();
+
+            assertThat(cluster.ask(leader, "GET n")).isIn("100", "101");
+        }
+    }
+
+    @Test
     void aCommandThatHasMissedAWeakWriteRunsAgain() {
         try (DistantCluster cluster = new DistantCluster("dc1:2,dc2:2", "dc1")) {
             cluster.ask(cluster.members.node(3), "LOCAL_QUORUM", "SET n 10");

@@ -2,6 +2,7 @@ package io.ringtail.simulation.old;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.simulation.SimulatedNode;
 import java.util.List;
 import java.util.Set;
@@ -75,6 +76,40 @@ class LostDatacenterTest {
             clients.stopAndCheck(List.of(0, 3));
 
             assertThat(clients.errors).isEmpty();
+        }
+    }
+
+    @Test
+    void aSurvivorThatHasForgottenWritesCatchesUpWhileItReceives() {
+        try (DistantCluster cluster = new DistantCluster("dc1:3,dc2:3", "dc1")) {
+            cluster.ask(0, "SET k v");
+            cluster.steps.kill("dc2");
+            cluster.steps.lose("dc2");
+            cluster.members.takeDown(2);
+            SimulatedFileSystem copy = cluster.members.machine(2).disk().copy();
+            copy.moveTo(cluster.world.nowNanos());
+            cluster.members.machine(2).replaceDisk(copy);
+            cluster.members.await(
+                    "the survivors hand over",
+                    () -> cluster.members.topology().transition().isMoving());
+            cluster.members.start(2);
+            awaitFactor(cluster, "dc1:3");
+
+            assertThat(cluster.ask(2, "GET k")).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void keysWithoutASurvivingReplicaCanBeWrittenAgain() {
+        try (DistantCluster cluster = new DistantCluster("dc1:2,dc2:2", List.of("\"\" replication-factor 1"))) {
+            cluster.steps.setDistance(1);
+            IntStream.range(0, 40).forEach(i -> cluster.ask(0, "INCR k" + i));
+            cluster.steps.kill("dc2");
+            cluster.steps.lose("dc2");
+            cluster.members.awaitCalm();
+
+            assertThat(IntStream.range(0, 40).mapToObj(i -> cluster.ask(0, "INCR k" + i)))
+                    .containsOnly("1", "2");
         }
     }
 

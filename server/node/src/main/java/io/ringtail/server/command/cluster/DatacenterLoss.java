@@ -116,6 +116,10 @@ final class DatacenterLoss {
         if (gone > 0) {
             lines.add(where + gone + " % of the keys, which have no other replica.");
         }
+        if (gone > 0 && topology.transition().isMoving()) {
+            lines.add("Those of them that were just being copied may stay, whole or in part. Run RT.REPAIR, and check"
+                    + " them.");
+        }
         if (gone == 100) {
             return lines;
         }

@@ -230,7 +230,8 @@ final class MemberLists {
                 replicas = Math.min(replicas, ring.replicasOf(keyspace, 0).countBefore());
             }
         }
-        return replicas / 2;
+        // After a loss, a single survivor may have listed a write.
+        return ring.topology().transition().lostIds().isEmpty() ? replicas / 2 : 0;
     }
 
     private void noteGap(long memberId) {

@@ -163,7 +163,9 @@ final class SourceCluster implements Closeable {
                         .toArray();
                 for (long id : missing) {
                     int needed = replicas.requirement(keyspace.writeLevel(), ring.datacenterOf(id)).needed();
-                    if (missing.length >= Math.min(needed, keyspace.writeLevel().required(replicas.countBefore()))) {
+                    if (missing.length >= Math.min(needed, keyspace.writeLevel().required(replicas.countBefore()))
+                            || (replicas.survivorsNeeded() > 0
+                                    && missing.length > replicas.countBefore() - replicas.survivorsNeeded())) {
                         return false;
                     }
                 }

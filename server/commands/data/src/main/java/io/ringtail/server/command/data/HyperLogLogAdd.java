@@ -35,7 +35,7 @@ final class HyperLogLogAdd {
         boolean patches = isDense
                 && call.count() - FIRST_ELEMENT <= PATCHED_ELEMENTS_MAX
                 && !record.isCausal()
-                && !call.data().keepsSiblings(key);
+                && !call.data().keepsSiblingsToUnite(key);
         boolean isChanged = patches ? patch(call, key, record) : rewrite(call, key, record, origin);
         if (isChanged) {
             call.changed(KeyEvent.PFADD, 1);

@@ -66,16 +66,17 @@ final class HyperLogLogCommands {
     /** Writes over what was read last. Of a dense one only the bytes that differ are written. */
     static void write(Call call, int key, byte[] bytes, int size) {
         Record before = call.record();
-        if (before.valueSize() != size || HyperLogLogSiblings.areIn(before)) {
-            call.data().write(call.key(key), bytes, 0, size, before.expireAtMillis());
-            return;
-        }
         int offset = before.valueOffset();
-        int first = Arrays.mismatch(bytes, 0, size, before.valueArray(), offset, offset + size);
+        boolean isOther = before.valueSize() != size || HyperLogLogSiblings.areIn(before);
+        int first = isOther ? 0 : Arrays.mismatch(bytes, 0, size, before.valueArray(), offset, offset + size);
         if (first < 0) {
             return;
         }
-        if (StringEditor.isRewritten(size)) {
+        if (call.data().keepsSiblingsToUnite(call.key(key))) {
+            call.data().write(call.key(key), bytes, 0, size, before.expireAtMillis(), null);
+            return;
+        }
+        if (isOther || StringEditor.isRewritten(size)) {
             call.data().write(call.key(key), bytes, 0, size, before.expireAtMillis());
             return;
         }

@@ -28,7 +28,7 @@ final class HyperLogLogSiblings {
 
     /** The origin of a value that replaces the dead or empty record of an argument; 0 if the value needs none. */
     static long originAfter(Call call, int key, Record dead) {
-        if (!dead.hasValue() || call.data().isAlone() || !call.data().keepsSiblings(call.key(key))) {
+        if (!dead.hasValue() || call.data().isAlone() || !call.data().keepsSiblingsToUnite(call.key(key))) {
             return 0;
         }
         boolean isExpired = dead.isExpired(call.data().nowMillis());
