@@ -17,6 +17,7 @@ import io.ringtail.cluster.stamp.Stamps;
 import io.ringtail.engine.Store;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A node's part in leading and following. It only wires. Made with the node. Safe for concurrent use. */
@@ -53,7 +54,8 @@ public final class Leadership {
     }
 
     /** Begins to take part in elections, on the first loop. */
-    public void start(BooleanSupplier isMember) {
+    public void start(BooleanSupplier isMember, IntPredicate allSpeak) {
+        local.delegateWhile(() -> allSpeak.test(ProtocolVersion.DELEGATES));
         Candidate first = Objects.requireNonNull(candidate);
         Campaign begun = new Campaign(first, candidacy, isMember);
         local.setActive(local.protocolVersion >= ProtocolVersion.LEADERS && !local.has(Flaw.NO_LEADERS));

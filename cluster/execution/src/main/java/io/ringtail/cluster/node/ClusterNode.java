@@ -18,7 +18,6 @@ import io.ringtail.cluster.membership.Membership;
 import io.ringtail.cluster.membership.MembershipListener;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.membership.Surroundings;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.ring.Amnesia;
@@ -218,8 +217,7 @@ public final class ClusterNode implements RingView {
         gossiper.start();
         upkeep.start();
         standing.start();
-        leadership.local.delegateWhile(() -> allSpeak(ProtocolVersion.DELEGATES));
-        leadership.start(() -> refusal() == null);
+        leadership.start(() -> refusal() == null, this::allSpeak);
         upkeep.startSyncing();
     }
 

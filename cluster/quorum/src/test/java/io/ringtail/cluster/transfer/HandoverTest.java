@@ -59,7 +59,12 @@ class HandoverTest {
         @Override
         public Ring ring() {
             Topology topology = new Topology(
-                    1, "c", 1, List.of(new Member(1, "h", 1, 1, 1, ""), new Member(2, "h", 1, 1, 1, "")), new int[4], List.of(Keyspace.DEFAULT));
+                    1,
+                    "c",
+                    1,
+                    List.of(new Member(1, "h", 1, 1, 1, ""), new Member(2, "h", 1, 1, 1, "")),
+                    new int[4],
+                    List.of(Keyspace.DEFAULT));
             return Ring.of(topology.next(topology.transition().withMoves(List.of(new Transition.Move(0, 2)))));
         }
 
@@ -69,7 +74,7 @@ class HandoverTest {
         }
 
         @Override
-        public void carried(long records, long bytes) {}
+        public void carried(Handover by, long records, long bytes) {}
 
         @Override
         public long restNanos(Handover of, TransferPage page, long tookNanos) {

@@ -300,6 +300,15 @@ class RebalancerTest {
                 topology = topology.next(topology.transition().withDeparture(member, 0));
             }
         }
+        if (theyAreToGo && dead.length == 3) {
+            begins(topology);
+            loop.pass(1_000);
+            topology = proposed;
+            assertThat(topology.transition().lostIds())
+                    .as("a dead data center is given up first")
+                    .hasSize(3);
+            endProposal(new ChangeOutcome.Decided(topology));
+        }
         begins(topology.next(topology.transition().withMoves(List.of(new Transition.Move(0, 7, datacenter)))));
         for (long member = 1; member <= 6; member++) {
             if (!down.contains(member)) {

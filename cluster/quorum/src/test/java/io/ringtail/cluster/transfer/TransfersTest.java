@@ -29,9 +29,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node hands over, to whom, and what it does when that does not work. */
 class TransfersTest {
@@ -101,11 +104,15 @@ class TransfersTest {
     }
 
     private int put(String name) {
+        return put(name, new byte[] {1});
+    }
+
+    private int put(String name, byte[] value) {
         Key key = new Key().set(0, name.getBytes(StandardCharsets.UTF_8));
-        byte[] value = {1};
+        
         store.writeLock().lock();
         try (StoreSession session = store.session()) {
-            session.merge(key, new Record().setValue(HLC, 7, 0, value, 0, 1));
+            session.merge(key, new Record().setValue(HLC, 7, 0, value, 0, value.length));
         } finally {
             store.writeLock().unlock();
         }
@@ -114,6 +121,34 @@ class TransfersTest {
 
     private Transfers.Progress progress() {
         return transfers.status().progress();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'',800000,900000", "far,100000,400000"})
+    void otherDatacentersHaveARateOfTheirOwn(String datacenter, long leastBytes, long mostBytes) {
+        IntStream.range(0, 80).forEach(i -> put("k" + i, new byte[10_000]));
+        Topology near = of(2, 1);
+        Topology topology = near.next(
+                List.of(near.members().getFirst(), near.members().getLast().withDatacenter(datacenter)),
+                near.owners(),
+                near.keyspaces());
+        transfers.stop();
+        transfers = new Transfers(
+                SELF,
+                store,
+                Ring.of(topology),
+                loop,
+                carrier,
+                new StreamRates(50 << 20, 10_000),
+                Set.of(),
+                () -> 0,
+                StoreListener.NONE);
+        transfers.start(() -> Amnesia.NONE);
+
+        transfers.ringChanged(Ring.of(givingAll(topology, 2)));
+        loop.pass(10_000);
+
+        assertThat(progress().bytes()).isBetween(leastBytes, mostBytes);
     }
 
     @Test

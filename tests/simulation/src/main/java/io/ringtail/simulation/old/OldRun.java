@@ -24,7 +24,7 @@ final class OldRun {
     /** A cluster of this size or more is costly, so all of these sizes share one chance. */
     private static final int LARGE = 7;
 
-    /** One seed in so many has data centers, unless the options name a size. */
+    /** One seed in so many has data centers, unless the options ask for three nodes or fewer. */
     private static final int DATACENTERS_EVERY = 6;
 
     private static final int[] FIRST_NODES = {1, 1, 1, 1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, LARGE};
@@ -43,7 +43,7 @@ final class OldRun {
         RandomGenerator random = world.newRandom();
         journal = new Journal(world);
         hasDatacenters = options.flaws().isEmpty()
-                ? options.nodes() == 0 && seed % DATACENTERS_EVERY == 0
+                ? (options.nodes() == 0 || options.nodes() > 3) && seed % DATACENTERS_EVERY == 3
                 : !Collections.disjoint(options.flaws(), DatacenterEpisodes.FLAWS);
         if (hasDatacenters) {
             firstNodes = Math.min(3, 1 + (1 + random.nextInt(6)) / 2);
