@@ -313,7 +313,8 @@ public final class DataView {
         } else {
             readState(key);
         }
-        elements.expire(key, read, () -> writeState(key, siblings.expire(nowMillis(), expireAtMillis, isAlone())));
+        elements.expire(
+                key, read, () -> siblings.stage(overlay, key, siblings.expire(nowMillis(), expireAtMillis, isAlone())));
     }
 
     /**
@@ -355,7 +356,7 @@ public final class DataView {
      */
     public void write(Key key, byte[] value, int offset, int size, long expireAtMillis, @Nullable Context seen) {
         readState(key);
-        writeState(key, siblings.write(nowMillis(), seen, value, offset, size, expireAtMillis));
+        siblings.stage(overlay, key, siblings.write(nowMillis(), seen, value, offset, size, expireAtMillis));
     }
 
     /** Deletes the siblings or elements that {@code seen} has seen; likewise. */
@@ -368,7 +369,7 @@ public final class DataView {
         if (inode != null) {
             readState(key);
         }
-        writeState(key, siblings.delete(nowMillis(), seen, isAlone()));
+        siblings.stage(overlay, key, siblings.delete(nowMillis(), seen, isAlone()));
     }
 
     /** Whether a change of the number that was read is an {@link #increment}. If not, the new number is written. */
@@ -392,17 +393,14 @@ public final class DataView {
         } else {
             readState(key);
         }
-        writeState(key, siblings.increment(overlay.isAlone() ? read : siblings.state(), nowMillis(), delta));
+        siblings.stage(
+                overlay, key, siblings.increment(overlay.isAlone() ? read : siblings.state(), nowMillis(), delta));
     }
 
     private void readState(Key key) {
         overlay.commit().checkState(key);
         overlay.read(key, siblings.state(), ValuePart.ALL);
         siblings.begin(overlay.commit(), key);
-    }
-
-    private void writeState(Key key, Record made) {
-        siblings.stage(overlay, key, made);
     }
 
     /** Says which records the command will read, so that they are fetched together. */

@@ -6,7 +6,6 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.PartitionAssignment;
@@ -18,7 +17,6 @@ import io.ringtail.cluster.topology.TransitionGoal;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -435,7 +433,8 @@ public final class Rebalancer {
             all.add(has, isGivenUp);
             counts.computeIfAbsent(source.datacenter(), unused -> new SourceCount()).add(has, isGivenUp);
         }
-        return before == 0 || (all.have >= replicas.survivorsNeeded() && haveEnough(keyspace, all, counts.values()));
+        return before == 0
+                || (all.have >= replicas.survivorsNeeded() && SourceCount.haveEnough(keyspace, all, counts.values()));
     }
 
     /** Whether the replicas that are up would be enough for every hand-over, if those that are down were removed. */
@@ -453,57 +452,12 @@ public final class Rebalancer {
                     counts.computeIfAbsent(source.datacenter(), _ -> new SourceCount()).add(!isGone, isGone);
                 }
                 if (all.givenUp > 0
-                        && (all.have < replicas.survivorsNeeded() || !haveEnough(keyspace, all, counts.values()))) {
+                        && (all.have < replicas.survivorsNeeded()
+                                || !SourceCount.haveEnough(keyspace, all, counts.values()))) {
                     return false;
                 }
             }
         }
         return true;
-    }
-
-    /** Of the replicas of before, in all or in one data center, how many have handed over. */
-    private static final class SourceCount {
-        private int before;
-        private int have;
-        private int givenUp;
-
-        void add(boolean has, boolean isGivenUp) {
-            before++;
-            have += has ? 1 : 0;
-            givenUp += isGivenUp ? 1 : 0;
-        }
-
-        /**
-         * Whether so many have that every majority has met one, and that one of them has whatever a write at the level
-         * has been accepted by.
-         */
-        boolean isEnough(ConsistencyLevel level, boolean sloppy) {
-            int acknowledging = sloppy ? before : Math.min(before, level.required(before));
-            return have >= Math.max((before + 1) / 2, before - acknowledging + 1);
-        }
-
-        /**
-         * Whether nobody is left of a data center, and its members have been told to go: what only they have is given
-         * up with them.
-         */
-        boolean isGivenUp() {
-            return givenUp == before;
-        }
-    }
-
-    /**
-     * By what the keyspace's level promises. What is acknowledged at a {@code LOCAL_} level may be in one data center
-     * only, whichever: so of each there have to be enough. What is acknowledged at {@code EACH_QUORUM} is in all: so
-     * enough of one have it.
-     */
-    private static boolean haveEnough(Keyspace keyspace, SourceCount all, Collection<SourceCount> byDatacenter) {
-        ConsistencyLevel level = keyspace.writeLevel();
-        return switch (level.scope()) {
-            case ALL -> all.isEnough(level, keyspace.sloppy());
-            case LOCAL -> byDatacenter.stream().allMatch(each -> each.isGivenUp() || each.isEnough(level, keyspace.sloppy()))
-                    && byDatacenter.stream().anyMatch(each -> !each.isGivenUp());
-            case EACH -> all.isEnough(ConsistencyLevel.QUORUM, keyspace.sloppy())
-                    && byDatacenter.stream().anyMatch(each -> each.isEnough(level, keyspace.sloppy()));
-        };
     }
 }
