@@ -13,7 +13,12 @@ import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.shard.Claim;
+import io.ringtail.cluster.shard.LocalShards;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.cluster.transfer.Rebalancer;
 import io.ringtail.protocol.Printable;
@@ -32,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,6 +58,9 @@ public final class ClusterStatus {
     private final Findings findings;
     private final boolean allKnowTeams;
     private final DeadNodes deadNodes;
+    private final DatacenterFindings datacenters;
+    private final @Nullable List<Status.Loss> losses;
+    private final LocalShards local;
     private final List<Status.Quota> quotas;
 
     private ClusterStatus(ClusterNode node, Map<String, NodeReport> reports, List<Quotas.Use> uses) {
@@ -66,12 +75,16 @@ public final class ClusterStatus {
                         use.quotaBytes()))
                 .toList();
         // A node that is cut off suspects the others, and no second node agrees that they are down.
-        hasMajority = topology.electorate().isQuorum(id -> !liveness.isDown(id) && !liveness.isSuspected(id));
+        LongPredicate isSilent = id -> liveness.isDown(id) || liveness.isSuspected(id);
+        hasMajority = topology.electorate().isQuorum(isSilent.negate());
         Findings.Changes changes = !hasMajority ? Findings.Changes.NONE
                 : Rebalancer.canDoWithout(ring, liveness::isDown) ? Findings.Changes.ALL : Findings.Changes.NO_REMOVAL;
         findings = new Findings(changes);
         allKnowTeams = node.allSpeak(ProtocolVersion.TEAMS);
         deadNodes = new DeadNodes(topology, liveness::isDown, changes, node.membership().waitingNodes());
+        datacenters = new DatacenterFindings(ring, isSilent);
+        losses = Survival.of(ring, isSilent);
+        local = node.leadership().local;
     }
 
     /**
@@ -113,7 +126,8 @@ public final class ClusterStatus {
                 topology.members().stream().collect(Collectors.toMap(Member::name, Member::datacenter)), reports);
         Map<String, List<Availability.Gap>> gaps = byAddress(NodeReport::gaps);
         Outages.of(topology, gaps).forEach(findings::add);
-        deadNodes.findings().forEach(findings::add);
+        datacenters.all(this::leaders).forEach(findings::add);
+        deadNodes.findings(datacenters).forEach(findings::add);
         List<Status.Node> nodes = figures.stream().map(each -> node(each, times, movement)).toList();
         List<String> ids = nodes.stream().map(node -> node.text("id")).toList();
         int[] indexes = topology.members().stream().mapToInt(member -> ids.indexOf(member.name())).toArray();
@@ -130,25 +144,49 @@ public final class ClusterStatus {
                 service(gaps),
                 lastBackup,
                 findings.all(),
-                Timeline.of(byAddress(report -> report.run() == null ? null : report.run().events()), askedUnixMillis),
+                Timeline.of(
+                        byAddress(report ->
+                                report.run() == null ? null : report.run().events()),
+                        askedUnixMillis),
                 nodes,
-                IntStream.of(topology.owners()).mapToObj(owner -> indexes[owner]).toList(),
+                IntStream.of(topology.owners())
+                        .mapToObj(owner -> indexes[owner])
+                        .toList(),
                 movement.change(reports.values(), !hasMajority),
                 hotKeys,
                 BigKeys.largest(all(NodeReport::bigKeys)),
-                reports.values().stream().mapToInt(NodeReport::searchedPercent).min().orElse(0),
+                reports.values().stream()
+                        .mapToInt(NodeReport::searchedPercent)
+                        .min()
+                        .orElse(0),
                 all(NodeReport::slowCommands)
                         .sorted(Comparator.comparingLong(Status.SlowCommand::secondsAgo))
                         .limit(Status.LISTED)
                         .toList(),
-                SlowKinds.costliest(byAddress(NodeReport::slowKinds).values().stream().flatMap(List::stream)),
+                SlowKinds.costliest(
+                        byAddress(NodeReport::slowKinds).values().stream().flatMap(List::stream)),
                 PrefixCounts.estimate(
-                        reports.values().stream().flatMap(report -> Stream.ofNullable(report.sample())).toList(),
+                        reports.values().stream()
+                                .flatMap(report -> Stream.ofNullable(report.sample()))
+                                .toList(),
                         prefix -> readable.hasAllWith(prefix.database(), Topic.bytes(prefix.name()))),
                 caches,
                 quotas,
-                IndexSummary.ofCluster(
-                        reports.values().stream().flatMap(report -> Stream.ofNullable(report.search())).toList()));
+                IndexSummary.ofCluster(reports.values().stream()
+                        .flatMap(report -> Stream.ofNullable(report.search()))
+                        .toList()),
+                losses);
+    }
+
+    private List<Long> leaders(Keyspace keyspace) {
+        Shards shards = local.shards();
+        // The shards may be of a later epoch.
+        Keyspace current = Placement.keyspace(shards.ring.topology(), keyspace.prefix());
+        return IntStream.range(0, topology.partitions())
+                .boxed()
+                .flatMap(partition -> Stream.ofNullable(local.routes().of(shards.of(current, partition))))
+                .map(Claim::memberId)
+                .toList();
     }
 
     /** One part of each report. Older nodes whose reports lack the part are left out. */

@@ -20,10 +20,10 @@ record DeadNodes(Topology topology, LongPredicate isDown, Findings.Changes chang
                     + " 'ringtail recover --dry-run' says what that loses.");
 
     /** Members with one address are one machine, and are told once. */
-    List<Status.Finding> findings() {
+    List<Status.Finding> findings(DatacenterFindings datacenters) {
         List<Status.Finding> findings = new ArrayList<>();
         List<Member> dead = topology.members().stream()
-                .filter(member -> isDown.test(member.id()))
+                .filter(member -> isDown.test(member.id()) && !datacenters.tellsOf(member.id()))
                 .toList();
         for (Member member : dead) {
             long successor = successorOf(member);
@@ -31,7 +31,7 @@ record DeadNodes(Topology topology, LongPredicate isDown, Findings.Changes chang
                 findings.add(of(member, successor));
             }
         }
-        if (changes == Findings.Changes.NONE) {
+        if (changes == Findings.Changes.NONE && !datacenters.areOnlyDatacentersDown()) {
             findings.add(MAJORITY_LOST);
         }
         return findings;

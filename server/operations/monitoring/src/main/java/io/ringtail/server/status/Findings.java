@@ -73,8 +73,8 @@ final class Findings {
 
     void ofNode(Status.Node node, @Nullable NodeReport report, long usualMicros) {
         String name = "Node " + node.text("address");
-        if (node.text("state").equals("down")) {
-            // DeadNodes tells of it.
+        if (node.text("state").equals("down") || node.marks().contains("lost")) {
+            // DeadNodes or DatacenterFindings tells of it.
             return;
         }
         double version = node.number("protocol-version");

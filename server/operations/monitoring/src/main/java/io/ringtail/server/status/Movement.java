@@ -44,6 +44,9 @@ final class Movement {
     }
 
     Optional<String> mark(long id) {
+        if (transition.isLost(id)) {
+            return Optional.of("lost");
+        }
         return Optional.ofNullable(transition.isLeaving(id) ? "leaving" : receivers.contains(id) ? "filling" : null);
     }
 
@@ -88,6 +91,9 @@ final class Movement {
     }
 
     private String title() {
+        if (!transition.lostIds().isEmpty()) {
+            return "Handing over among the survivors";
+        }
         if (!transition.departures().isEmpty()) {
             return "Emptying " + addresses(transition.departures().stream().map(Transition.Departure::memberId));
         }

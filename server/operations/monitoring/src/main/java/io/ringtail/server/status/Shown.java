@@ -1,5 +1,7 @@
 package io.ringtail.server.status;
 
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Topology;
 import io.ringtail.server.metrics.SlowLog;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -7,9 +9,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Numbers and bytes as people read them. Pure. */
 public final class Shown {
@@ -95,5 +99,21 @@ public final class Shown {
         }
         long minutes = Math.round(seconds / 60.0);
         return minutes < 90 ? minutes + " min" : minutes / 60 + " h " + minutes % 60 + " min";
+    }
+
+    static String prefix(Keyspace keyspace) {
+        return name(keyspace.prefix().getBytes(StandardCharsets.UTF_8), false);
+    }
+
+    /** Names some of a topology's keyspaces in a sentence. */
+    static String keyspaces(List<Keyspace> some, Topology topology) {
+        if (some.size() == topology.keyspaces().size()) {
+            return "all keyspaces";
+        }
+        return some.stream()
+                        .limit(Status.LISTED)
+                        .map(each -> each.prefix().isEmpty() ? "the default keyspace" : "'" + prefix(each) + "'")
+                        .collect(Collectors.joining(", "))
+                + (some.size() > Status.LISTED ? " and " + (some.size() - Status.LISTED) + " more" : "");
     }
 }

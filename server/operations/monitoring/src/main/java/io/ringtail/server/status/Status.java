@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param change null while nothing is to move
  * @param slowKinds null from an older server, as are {@code prefixes} and {@code quotas}
  * @param indexes null if there is no search index
+ * @param losses null if no node is in a data center or a rack
  */
 public record Status(
         String cluster,
@@ -35,7 +36,8 @@ public record Status(
         @Nullable Prefixes prefixes,
         List<Cache> caches,
         @Nullable List<Quota> quotas,
-        @Nullable Indexes indexes) {
+        @Nullable Indexes indexes,
+        @Nullable List<Loss> losses) {
     /** Entries of each list of keys or commands. */
     static final int LISTED = 10;
 
@@ -182,6 +184,26 @@ public record Status(
      * @param builtPercent at the node that is furthest behind
      */
     public record Index(int database, String name, long documents, long failures, long bytes, int builtPercent) {}
+
+    /**
+     * What would happen if a data center, a rack or one node were lost, beside the nodes that are down.
+     *
+     * @param rack empty for a whole data center; for one node, {@code datacenter} is empty too
+     * @param outcome the worst of any keyspace: {@code goes-on}, {@code stops}, {@code loses-writes} or
+     *     {@code loses-keys}
+     * @param keyspaces the prefixes of those with that outcome
+     * @param keepsMajority whether the other nodes could still change members and keyspaces
+     */
+    public record Loss(
+            String name,
+            String datacenter,
+            String rack,
+            int nodes,
+            int nodesUp,
+            String outcome,
+            List<String> keyspaces,
+            boolean keepsMajority,
+            String text) {}
 
     public static Status parse(String json) {
         return JSON.fromJson(json, Status.class);

@@ -26,6 +26,12 @@ public final class StatusScreen {
         screen.summary(status);
         screen.table("NODE|ID|STATE|>ANSWERS|>CMD/S|>BUSY|>OWNS|>DATA|>DISK FREE|VERSION",
                 status.nodes().stream().map(StatusScreen::row));
+        if (status.losses() != null) {
+            screen.table(
+                    "LOSS OF|>UP|OUTCOME",
+                    status.losses().stream()
+                            .map(loss -> List.of(loss.name(), loss.nodesUp() + "/" + loss.nodes(), loss.text())));
+        }
         screen.lists(status);
         // Names of clusters and hosts are not escaped, and the server may be anything.
         return screen.lines.stream()
@@ -75,7 +81,7 @@ public final class StatusScreen {
     private static List<String> row(Status.Node node) {
         boolean isKnown = !node.marks().contains("down") && node.number("disk-total-bytes") > 0;
         return List.of(
-                (node.text("datacenter") + " " + node.text("address")).strip(),
+                place(node),
                 node.text("id"),
                 String.join(",", node.marks()),
                 node.answerMicros() == 0 ? "-" : Shown.micros(node.answerMicros()),
@@ -85,6 +91,13 @@ public final class StatusScreen {
                 isKnown ? Shown.bytes(node.number("bytes")) : "-",
                 isKnown ? Shown.bytes(node.number("disk-free-bytes")) : "-",
                 Objects.requireNonNullElse(node.version(), "-"));
+    }
+
+    private static String place(Status.Node node) {
+        return Stream.of("datacenter", "rack", "address")
+                .map(node::text)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining(" "));
     }
 
     private void lists(Status status) {

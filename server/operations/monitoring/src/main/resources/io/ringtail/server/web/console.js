@@ -112,6 +112,16 @@ function showNodes({nodes, owners, change}) {
   put('#ring', ...ring(owners, nodes, change?.moving ?? []));
 }
 
+function showLosses({losses = []}) {
+  const tones = {'goes-on': 'good', 'stops': 'warning'};
+  find('#losses').parentElement.hidden = losses.length === 0;
+  put('#losses', table(losses, '', {
+    'Loss of': loss => loss.name,
+    'Outcome': loss => [html('span', {class: `dot ${tones[loss.outcome] ?? 'critical'}`}), loss.text],
+    'Nodes up': loss => `${loss.nodesUp} of ${loss.nodes}`,
+  }));
+}
+
 function keepAnswers({nodes}) {
   const now = performance.now() / 1000;
   answers = answers.filter(each => now - each.time < SPANS.minutes.count * SPANS.minutes.stepSeconds);
@@ -255,7 +265,7 @@ async function refresh() {
     showPage(true);
     shown = answer;
     keepAnswers(answer);
-    [showService, showServed, showFindings, showNodes, showPlots, showPrefixes, showEvents, showLists]
+    [showService, showServed, showFindings, showNodes, showLosses, showPlots, showPrefixes, showEvents, showLists]
       .forEach(show => show(answer));
   }
 }
