@@ -85,6 +85,18 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts one more, which joins by the first. */
     public void add(String... settings) throws IOException {
+        open(servers.size(), settings);
+    }
+
+    /** Starts a stopped node again with its directory. It has new ports, and has forgotten its cuts. */
+    void startAgain(int index, String... settings) throws IOException {
+        servers.remove(index);
+        data.remove(index);
+        ports.remove(index);
+        open(index, settings);
+    }
+
+    private void open(int index, String... settings) throws IOException {
         Configuration configuration = new Configuration();
         configuration.start("port", "0");
         configuration.start("node-port", "0");
@@ -96,8 +108,8 @@ public final class LocalCluster implements AutoCloseable {
         configuration.start("warm-up-max", "0");
         // Few, because elections and hand-overs take time for each partition.
         configuration.start("partitions", "64");
-        configuration.start("data-dir", directory.resolve("node" + servers.size()).toString());
-        if (!servers.isEmpty()) {
+        configuration.start("data-dir", directory.resolve("node" + index).toString());
+        if (index > 0) {
             await("the first node's port", () -> node(0).isMember());
             configuration.start("join", "127.0.0.1:" + member(0).nodePort());
         }
@@ -106,9 +118,9 @@ public final class LocalCluster implements AutoCloseable {
         }
         ClusterDataSource source = ClusterDataSource.open(configuration);
         Server server = new Server(configuration, wrapper.apply(source), commands);
-        data.add(source);
-        servers.add(server);
-        ports.add(server.open());
+        data.add(index, source);
+        servers.add(index, server);
+        ports.add(index, server.open());
     }
 
     private boolean isShared(int count) {
