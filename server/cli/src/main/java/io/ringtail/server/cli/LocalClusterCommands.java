@@ -36,6 +36,12 @@ final class LocalClusterCommands {
         int node;
     }
 
+    /** Of those that are about one node or a whole data center. */
+    abstract static class OnNodes extends OnCluster {
+        @Parameters(paramLabel = "N|DATACENTER", description = "a node's number, from 1, or a name such as dc2")
+        String name = "";
+    }
+
     @Command(
             name = "up",
             description = {
@@ -161,11 +167,13 @@ final class LocalClusterCommands {
         }
     }
 
-    @Command(name = "kill", description = "Kills a node's process (SIGKILL).")
-    static final class Kill extends OnNode {
+    @Command(name = "kill", description = "Kills a node's process (SIGKILL), or those of a data center.")
+    static final class Kill extends OnNodes {
         @Override
         void run(LocalCluster cluster) throws IOException {
-            cluster.kill(node);
+            for (int node : cluster.numbers(name)) {
+                cluster.kill(node);
+            }
         }
     }
 
@@ -221,6 +229,24 @@ final class LocalClusterCommands {
         }
     }
 
+    @Command(name = "isolate", description = "Cuts a node or a data center off from all other nodes.")
+    static final class Isolate extends OnNodes {
+        @Override
+        void run(LocalCluster cluster) throws IOException {
+            cluster.isolate(cluster.numbers(name));
+        }
+    }
+
+    @Command(
+            name = "renew",
+            description = "Deletes the data of a node or a data center that was lost or removed, and has it join anew.")
+    static final class Renew extends OnNodes {
+        @Override
+        void run(LocalCluster cluster) throws IOException {
+            cluster.renew(cluster.numbers(name));
+        }
+    }
+
     @Command(name = "heal", description = "Makes all links whole again.")
     static final class Heal extends OnCluster {
         @Override
@@ -234,7 +260,22 @@ final class LocalClusterCommands {
             mixinStandardHelpOptions = true,
             description = "Runs a cluster on this machine, each node a process of its own, to try it and to break it.",
             subcommands = {
-                Up.class, Status.class, Load.class, Add.class, Remove.class, Replace.class, Settle.class, Down.class, Kill.class, Restart.class, Pause.class, Resume.class, Cut.class, Heal.class
+                Up.class,
+                Status.class,
+                Load.class,
+                Add.class,
+                Remove.class,
+                Replace.class,
+                Settle.class,
+                Down.class,
+                Kill.class,
+                Restart.class,
+                Pause.class,
+                Resume.class,
+                Cut.class,
+                Isolate.class,
+                Heal.class,
+                Renew.class
             })
     static final class All {}
 }

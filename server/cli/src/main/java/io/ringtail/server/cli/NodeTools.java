@@ -104,6 +104,7 @@ final class NodeTools {
             footer = {
                 "",
                 "The node keeps its data, keyspaces, users and functions. What only the other nodes had is lost.",
+                "Several survivors of whole data centers stay together, as with 'ringtail datacenter lose'.",
                 "This cannot be undone, so make sure that the others are dead and not just cut off.",
                 "It is refused while a majority is up."
             })
@@ -134,7 +135,8 @@ final class NodeTools {
             System.out.println(
                     isDryRun
                             ? "Nothing was changed."
-                            : "The node is a cluster of its own now, and serves. Start empty nodes that join it.");
+                            : "The cluster goes on without the nodes that are shut out. Start empty nodes that join"
+                                    + " it.");
             return 0;
         }
     }

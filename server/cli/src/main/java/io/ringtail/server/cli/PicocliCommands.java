@@ -51,6 +51,7 @@ final class PicocliCommands {
         line.addSubcommand("status", new StatusTool());
         line.addSubcommand("health", new NodeTools.HealthTool());
         line.addSubcommand("shrink", new NodeTools.ShrinkTool());
+        line.addSubcommand("datacenter", new DatacenterTool());
         line.addSubcommand("recover", new NodeTools.RecoverTool());
         line.addSubcommand("recycle", new NodeTools.RecycleTool());
         line.addSubcommand("log", new StorageCommands.Log());

@@ -138,14 +138,14 @@ record ClusterPlan(
         return port(node) + NODE_PORT_DISTANCE;
     }
 
-    /** What the server of a node is started with. */
-    List<String> serverOptions(int node, Path dataDirectory) {
+    /** What the server of a node is started with, if it is to join through the nodes {@code known}. */
+    List<String> serverOptions(int node, List<Integer> known, Path dataDirectory) {
         List<String> all = new ArrayList<>(List.of(
                 "--port", Integer.toString(port(node)),
                 "--node-port", Integer.toString(nodePort(node)),
                 "--data-dir", dataDirectory.toString()));
-        // The first node founds the cluster. Each later one gets the addresses of all before it: any may be down.
-        String seeds = numbers().stream().filter(other -> other < node).map(other -> "127.0.0.1:" + nodePort(other)).collect(Collectors.joining(","));
+        String seeds =
+                known.stream().map(other -> "127.0.0.1:" + nodePort(other)).collect(Collectors.joining(","));
         if (!seeds.isEmpty()) {
             all.addAll(List.of("--join", seeds));
         }

@@ -1,6 +1,7 @@
 package io.ringtail.server.local;
 
 import io.ringtail.protocol.client.BlockingClient;
+import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +61,7 @@ record Leave(LocalNode node, LocalNode asked, String id) {
         }
     }
 
-    private boolean isMember() throws IOException {
+    boolean isMember() throws IOException {
         try (BlockingClient client = asked.connect()) {
             return Answer.all(client.call("RT.NODES"), "id").contains(id);
         }
@@ -87,7 +88,12 @@ record Leave(LocalNode node, LocalNode asked, String id) {
         for (LocalNode node : nodes) {
             if (node.state() == NodeProcess.State.RUNNING) {
                 try (BlockingClient client = node.connect()) {
-                    List<String> states = Answer.all(client.call("RT.TRANSFERS"), "state");
+                    Reply transfers = client.call("RT.TRANSFERS");
+                    if (transfers instanceof Reply.Failure failure
+                            && failure.text().endsWith("has been removed")) {
+                        continue;
+                    }
+                    List<String> states = Answer.all(transfers, "state");
                     if (!states.contains("settled")) {
                         return false;
                     }

@@ -88,6 +88,27 @@ public final class LocalCluster implements AutoCloseable {
         return node(plan, number);
     }
 
+    /** The nodes that an operator means by a node's number or a data center's name. */
+    public List<Integer> numbers(String name) throws IOException {
+        if (name.matches("-?[0-9]{1,9}")) {
+            return List.of(node(Integer.parseInt(name)).number());
+        }
+        ClusterPlan plan = plan();
+        List<Integer> numbers = plan.numbers().stream()
+                .filter(number -> plan.datacenter(number).equals(name))
+                .toList();
+        if (name.isEmpty() || numbers.isEmpty()) {
+            throw new IOException("there is no node or data center '" + name + "'");
+        }
+        return numbers;
+    }
+
+    private List<LocalNode> nodesBut(List<Integer> numbers) throws IOException {
+        return nodes(plan()).stream()
+                .filter(node -> !numbers.contains(node.number()))
+                .toList();
+    }
+
     // ---- all nodes
 
     /**
@@ -258,8 +279,35 @@ public final class LocalCluster implements AutoCloseable {
         node.start(List.of());
         UserCopy.toNewNode(node, nodes(before), START_TIMEOUT_MILLIS);
         awaitMember(node, 2);
+        delayAll(plan);
         out.println("node " + node.number() + " has joined; redis-cli -p " + node.port());
         return node.number();
+    }
+
+    /** Stops nodes that were lost or removed, deletes their data, and has them join as new nodes on their old ports. */
+    public void renew(List<Integer> numbers) throws IOException {
+        List<LocalNode> others = nodesBut(numbers);
+        LocalNode asked = Leave.askable(others);
+        for (int number : numbers) {
+            if (node(number).id() != null && new Leave(node(number), asked).isMember()) {
+                throw new IOException("node " + number + " is still a member: run 'ringtail datacenter lose' or"
+                        + " 'ringtail datacenter remove', and then 'ringtail cluster settle'");
+            }
+        }
+        for (int number : numbers) {
+            node(number).kill();
+            node(number).wipe();
+        }
+        for (int number : numbers) {
+            node(number).start(List.of(), others.stream().map(LocalNode::number).toList());
+        }
+        for (int number : numbers) {
+            LocalNode node = node(number);
+            UserCopy.toNewNode(node, others, START_TIMEOUT_MILLIS);
+            awaitMember(node, 2);
+            out.println("node " + number + " has joined anew; redis-cli -p " + node.port());
+        }
+        delayAll(plan());
     }
 
     /**
@@ -391,6 +439,14 @@ public final class LocalCluster implements AutoCloseable {
 
     // ---- links
 
+    private void delayAll(ClusterPlan plan) throws IOException {
+        for (LocalNode node : nodes(plan)) {
+            if (node.state() == NodeProcess.State.RUNNING) {
+                delayToOthers(plan, node);
+            }
+        }
+    }
+
     /**
      * Has what a node sends to other data centers leave late: until its process ends, so it is said to each that was
      * started.
@@ -435,6 +491,17 @@ public final class LocalCluster implements AutoCloseable {
         out.println(oneWay
                 ? "nothing from node " + first + " reaches node " + second
                 : "nodes " + first + " and " + second + " do not reach each other");
+    }
+
+    /** Cuts all links between some nodes and the others. */
+    public void isolate(List<Integer> numbers) throws IOException {
+        for (int number : numbers) {
+            for (LocalNode other : nodesBut(numbers)) {
+                if (node(number).state() == NodeProcess.State.RUNNING || other.state() == NodeProcess.State.RUNNING) {
+                    cut(number, other.number(), false);
+                }
+            }
+        }
     }
 
     /** Heals every cut. Those of nodes that do not answer end with them, or wait for another heal. */

@@ -51,9 +51,17 @@ record LocalNode(int number, ClusterPlan plan, Path directory, ServerJvm jvm) {
      * @param jvmOptions beside those that every node's JVM has
      */
     void start(List<String> jvmOptions) throws IOException {
+        // The first node founds the cluster. Each later one gets the addresses of all before it: any may be down.
+        start(
+                jvmOptions,
+                plan.numbers().stream().filter(other -> other < number).toList());
+    }
+
+    /** @param seeds the numbers of the nodes through which it joins */
+    void start(List<String> jvmOptions, List<Integer> seeds) throws IOException {
         Files.createDirectories(directory);
-        List<String> command =
-                jvm.command(jvmOptions, plan.memoryLimit(), plan.serverOptions(number, directory.resolve("data")));
+        List<String> command = jvm.command(
+                jvmOptions, plan.memoryLimit(), plan.serverOptions(number, seeds, directory.resolve("data")));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
