@@ -3,6 +3,7 @@ package io.ringtail.bench;
 import io.ringtail.bench.changes.ChangesCommand;
 import io.ringtail.bench.changes.RepairBenchCommand;
 import io.ringtail.bench.compare.EngineComparison;
+import io.ringtail.bench.datacenters.DatacentersBenchCommand;
 import io.ringtail.bench.gossip.GossipCommand;
 import io.ringtail.bench.load.ClientsCommand;
 import io.ringtail.bench.load.QuotasCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Option;
             MicroCommand.class,
             GossipCommand.class,
             ChangesCommand.class,
+            DatacentersBenchCommand.class,
             RepairBenchCommand.class,
             MigrationBenchCommand.class,
             FollowCommand.class,
