@@ -2,6 +2,7 @@ package io.ringtail.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.server.local.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -75,6 +76,19 @@ class BenchSmokeTest {
                 .containsPattern("(?m)^Ringtail +strings +cluster +4 +3 +[1-9]")
                 .containsPattern("(?m)^Ringtail +strings +plain +4 +3 +[1-9]");
         assertThat(run.output.contains("Redis Cluster  strings")).isEqualTo(Programs.isOnPath("redis-server"));
+    }
+
+    @Test
+    void aDatacenterIsCutOffLostFencedAndAddedAnew() {
+        Run run = bench(
+                "datacenters",
+                "--only=cut",
+                "--delay=1",
+                "--megabytes=1",
+                "--ringtail-option=--partitions=16",
+                "--port=" + FreePorts.inARow(6));
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output).containsPattern("(?m)^of two, cut off +[0-9.]+ +[1-9][0-9,]* +0 +yes +[1-9]");
     }
 
     @Test

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
         name = "datacenters",
         description = {
             "Counts the round trips of strict writes between data centers, and takes away dc1, the leaders' home.",
-            "Seconds count from RT.DATACENTER LOSE, or with three data centers from the kill, until a write to each"
-                    + " partition has succeeded.",
+            "Seconds count from RT.DATACENTER LOSE, or with three data centers from the kill,",
+            "until a write to each" + " partition has succeeded.",
             "Exits with 1 if an acknowledged write is lost, or a side that returns is not fenced."
         })
 public final class DatacentersBenchCommand extends Subcommand {

@@ -9,6 +9,8 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.data.Recycling;
 import io.ringtail.server.process.Patience;
 import io.ringtail.server.process.WireClient;
+import io.ringtail.server.status.Status;
+import io.ringtail.server.status.StatusScreen;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -99,6 +101,9 @@ class DatacenterCommandsTest {
         cluster.await(
                 "leaders in dc2", () -> IntStream.range(0, KEYS).allMatch(i -> cluster.leaderOf("far:" + i) >= 2));
         assertThat(ask(0, "RT.STATUS")).doesNotContain("away from");
+        assertThat(ask(0, "RT.KEYSPACE SET near: home dc2")).isEqualTo("OK");
+        awaitReply(0, "RT.STATUS", "Leaders are away from their home dc2: 'near:'");
+        assertThat(ask(0, "RT.KEYSPACE SET near: home ")).isEqualTo("OK");
         assertThat(ask(0, "SET far:1 kept")).isEqualTo("OK");
         assertThat(ask(0, "RT.KEYSPACE DEL far:")).startsWith("-ERR first give the keyspace the home");
         assertThat(ask(0, "RT.KEYSPACE SET far: home ")).isEqualTo("OK");
@@ -121,8 +126,12 @@ class DatacenterCommandsTest {
             assertThat(ask(node, "DEBUG PEER CUT " + cluster.id(0))).isEqualTo("OK");
             assertThat(ask(node, "DEBUG PEER CUT " + cluster.id(1))).isEqualTo("OK");
         }
+        awaitSecondDatacenterDown();
         awaitReply(0, "RT.DATACENTER LOSE dc2 DRYRUN", "no write at QUORUM or EACH_QUORUM");
-        assertThat(ask(0, "RT.STATUS")).contains("Data center dc2 is down").doesNotContain("ringtail recover");
+        assertThat(StatusScreen.of(Status.parse(ask(0, "RT.STATUS"))))
+                .contains("'ringtail datacenter lose dc2'")
+                .containsPattern("data center dc2 +0/2 +all keyspaces would go on after")
+                .doesNotContain("ringtail recover");
         assertThat(ask(0, "RT.DATACENTER LOSE dc2")).contains("Shut out: ", cluster.id(2), cluster.id(3));
         assertAllKeysAt(1);
         if (isStillListed) {
@@ -150,9 +159,10 @@ class DatacenterCommandsTest {
         startBoth();
         assertThat(ask(0, "RT.KEYSPACE SET far: replication-factor dc2:2")).isEqualTo("OK");
         awaitSettled(NODES);
-        assertThat(ask(0, "DEBUG PEER CUT ALL")).isEqualTo("OK");
         cluster.stop(2);
         cluster.stop(3);
+        awaitSecondDatacenterDown();
+        assertThat(ask(0, "DEBUG PEER CUT ALL")).isEqualTo("OK");
         awaitReply(0, "RT.DATACENTER LOSE dc2 DRYRUN", "Refused: all survivors are needed");
         assertThat(askInVain("LOSE dc2"))
                 .startsWith("-ERR all survivors are needed")
@@ -215,6 +225,11 @@ class DatacenterCommandsTest {
         }
     }
 
+    private void awaitSecondDatacenterDown() {
+        awaitReply(0, "RT.STATUS", "Data center dc2 is down");
+        awaitReply(1, "RT.STATUS", "Data center dc2 is down");
+    }
+
     private void awaitFenced(int node) {
         awaitReply(node, "GET key0", "-CLUSTERDOWN this node is not a member of its cluster any more");
         assertThat(ask(node, "SET key0 stale")).startsWith("-CLUSTERDOWN");
@@ -222,7 +237,7 @@ class DatacenterCommandsTest {
 
     private void awaitReply(int node, String command, String part) {
         await().pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(40))
+                .atMost(Patience.LIMIT)
                 .untilAsserted(() -> assertThat(ask(node, command)).contains(part));
     }
 

@@ -1,6 +1,7 @@
 package io.ringtail.server.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ringtail.protocol.client.BlockingClient;
@@ -169,6 +170,10 @@ final class DatacentersTest {
     void oneDatacenterServesWithoutWaitingForTheOtherAndGoesOnWhenItIsLost() throws Exception {
         assertThat(run(cluster -> cluster.up(null, PORT, null, 2, 50, SteppedCluster.comparingOften())))
                 .contains("6 nodes", "in 2 data centers that are 50 ms apart");
+        assertThatThrownBy(() -> run(cluster -> cluster.renew(cluster.numbers("dc2"))))
+                .hasMessageStartingWith("node 2 is still a member");
+        assertThatThrownBy(() -> run(cluster -> cluster.isolate(cluster.numbers("dc3"))))
+                .hasMessage("there is no node or data center 'dc3'");
         Set<String> near = ids(directory, NEAR);
         Set<String> far = ids(directory, FAR);
         for (String id : far) {

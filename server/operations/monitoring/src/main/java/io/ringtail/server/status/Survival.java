@@ -102,7 +102,9 @@ final class Survival {
     private List<Status.Loss> losses() {
         Map<List<Object>, Map<Site, Fate>> ofAlike = new HashMap<>();
         Map<Site, NavigableMap<Fate, List<Keyspace>>> bySite =
-                new TreeMap<>(Comparator.comparing(Site::datacenter).thenComparing(Site::rack));
+                new TreeMap<>(Comparator.comparing((Site site) -> !site.rack.isEmpty())
+                        .thenComparing(Site::datacenter)
+                        .thenComparing(Site::rack));
         for (Keyspace keyspace : topology.keyspaces()) {
             List<Object> kind =
                     List.of(keyspace.replication(), keyspace.sloppy(), keyspace.readLevel(), keyspace.writeLevel());

@@ -1,7 +1,6 @@
 package io.ringtail.server.local;
 
 import io.ringtail.protocol.client.BlockingClient;
-import io.ringtail.protocol.client.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -88,12 +87,11 @@ record Leave(LocalNode node, LocalNode asked, String id) {
         for (LocalNode node : nodes) {
             if (node.state() == NodeProcess.State.RUNNING) {
                 try (BlockingClient client = node.connect()) {
-                    Reply transfers = client.call("RT.TRANSFERS");
-                    if (transfers instanceof Reply.Failure failure
-                            && failure.text().endsWith("has been removed")) {
+                    // A node that is shut out never hears of the end.
+                    if (Answer.all(client.call("RT.TOPOLOGY"), "member").contains("0")) {
                         continue;
                     }
-                    List<String> states = Answer.all(transfers, "state");
+                    List<String> states = Answer.all(client.call("RT.TRANSFERS"), "state");
                     if (!states.contains("settled")) {
                         return false;
                     }
