@@ -9,6 +9,8 @@ import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.ring.RingView;
 import io.ringtail.cluster.stamp.Stamps;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.cluster.topology.Placement;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Stripes;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What this node knows of all shards: their terms, their leaders, and its locks. Safe for concurrent use. */
@@ -260,6 +263,17 @@ public final class LocalShards {
                                     && claim.isServing()
                                     && claim.memberId() == seat.candidates().getFirst());
                 });
+    }
+
+    /** Whether some shard of a keyspace has had no leader since keys have last got other shards. */
+    public boolean isResharding(String prefix) {
+        if (ringView.ring().hasOnly(selfId)) {
+            return false;
+        }
+        Shards now = shards();
+        Keyspace keyspace = Placement.keyspace(now.ring.topology(), prefix);
+        return IntStream.range(0, now.ring.topology().partitions())
+                .anyMatch(partition -> now.of(keyspace, partition).established() <= now.lastFormerTerm);
     }
 
     /** How many shards of strict keyspaces have no leader that this node reaches. */

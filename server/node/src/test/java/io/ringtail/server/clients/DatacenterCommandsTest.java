@@ -105,8 +105,7 @@ class DatacenterCommandsTest {
         awaitReply(0, "RT.STATUS", "Leaders are away from their home dc2: 'near:'");
         assertThat(ask(0, "RT.KEYSPACE SET near: home ")).isEqualTo("OK");
         assertThat(ask(0, "SET far:1 kept")).isEqualTo("OK");
-        assertThat(ask(0, "RT.KEYSPACE DEL far:")).startsWith("-ERR first give the keyspace the home");
-        assertThat(ask(0, "RT.KEYSPACE SET far: home ")).isEqualTo("OK");
+
         assertThat(ask(0, "RT.KEYSPACE DEL far:")).isEqualTo("OK");
         awaitSettled(NODES);
         assertThat(ask(0, "RT.KEYSPACE")).doesNotContain("far:", "home");

@@ -27,7 +27,6 @@ import io.ringtail.cluster.topology.Eviction;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Member;
-import io.ringtail.cluster.topology.Placement;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
@@ -390,6 +389,7 @@ public record RingCommands(Services services) {
             call.reply().ok();
         } else if (call.is(1, "DEL") && (call.count() == 3 || (call.count() == 4 && call.is(3, "FORCE")))) {
             String prefix = prefix(call);
+            ClusterChanges.joinShardsOfHeir(cluster, prefix);
             ClusterChanges.changeKeyspaces(cluster, call.count() == 4, keyspaces -> withoutKeyspace(keyspaces, prefix));
             call.reply().ok();
         } else {
@@ -423,14 +423,6 @@ public record RingCommands(Services services) {
         List<Keyspace> next = new ArrayList<>(keyspaces);
         if (!next.removeIf(keyspace -> keyspace.prefix().equals(prefix))) {
             throw new IllegalArgumentException("there is no keyspace '" + prefix + "'");
-        }
-        // Nobody could tell afterwards which shards have taken over the entries of the keyspace's own leaders.
-        Keyspace gone = Placement.keyspace(keyspaces, prefix);
-        Keyspace heir = Placement.keyspace(next, prefix);
-        List<String> home = heir.home();
-        if (gone.replication().equals(heir.replication()) && !gone.home().equals(home)) {
-            throw new IllegalArgumentException("first give the keyspace the home that its keys will have: "
-                    + (home.isEmpty() ? "home \"\"" : "home " + String.join(",", home)));
         }
         return next;
     }
