@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What this node knows of all shards: their terms, their leaders, and its locks. Safe for concurrent use. */
-public final class LocalShards {
+public final class LocalShards implements Shards.Keeper {
     public final long selfId;
     public final long actor;
     public final Store store;
@@ -102,6 +102,7 @@ public final class LocalShards {
     }
 
     /** Whether all members can be delegates, and confirm the reads of their leaders. */
+    @Override
     public boolean hasDelegates() {
         return allKnowDelegates.getAsBoolean();
     }
@@ -183,6 +184,7 @@ public final class LocalShards {
         slotRepair = repair;
     }
 
+    @Override
     public boolean has(Flaw flaw) {
         return options.flaws().contains(flaw);
     }
@@ -196,12 +198,13 @@ public final class LocalShards {
         Ring ring = ringView.ring();
         Shards known = shards;
         if (known == null || known.ring != ring) {
-            known = new Shards(ring, this, stamps.layout(ring));
+            known = new Shards(ring, selfId, this, stamps.layout(ring));
             shards = known;
         }
         return known;
     }
 
+    @Override
     public synchronized Shard shard(long id) {
         Shard.Terms ofKeyspace = terms.computeIfAbsent(id >>> Shard.PARTITION_BITS, _ -> new Shard.Terms());
         return byId.computeIfAbsent(id, _ -> new Shard(id, byId.size(), ofKeyspace));

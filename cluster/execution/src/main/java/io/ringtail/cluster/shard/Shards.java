@@ -74,11 +74,20 @@ public final class Shards {
     /** The last term in which keys may have had other shards than now. */
     public final long lastFormerTerm;
 
-    private final LocalShards node;
+    /** What the shards of all rings need of their node. */
+    interface Keeper {
+        Shard shard(long id);
 
-    Shards(Ring ring, LocalShards node, StampLayout stamps) {
+        boolean hasDelegates();
+
+        boolean has(Flaw flaw);
+    }
+
+    private final Keeper node;
+
+    Shards(Ring ring, long selfId, Keeper node, StampLayout stamps) {
         this.node = node;
-        this.selfId = node.selfId;
+        this.selfId = selfId;
         lastFormerTerm = firstTerm(
                         node.has(Flaw.RESHARDING_UNFENCED) ? 0 : ring.topology().shardsEpoch())
                 - 1;
