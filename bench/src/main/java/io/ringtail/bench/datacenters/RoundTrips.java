@@ -6,7 +6,7 @@ import io.ringtail.server.remote.RemoteServer;
 import java.io.IOException;
 
 /**
- * Measures strict writes of one client, one at a time, in round trips between data centers. Confined to the main thread.
+ * Measures strict writes, one at a time, in round trips between data centers. Confined to the main thread.
  *
  * @param delayMillis in each direction
  * @param commands of each kind
