@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * other object as its text. Confined to one thread at a time.
  */
 public final class IndexClient implements Closeable {
-    private static final String INDEX = "bench";
-    private static final String PREFIX = "doc:";
+    static final String INDEX = "bench";
+    static final String PREFIX = "doc:";
     private static final int PIPELINE = 100;
     private static final int TIMEOUT_SECONDS = 120;
     private static final double RETRY_SECONDS = 0.01;
@@ -178,14 +178,14 @@ public final class IndexClient implements Closeable {
         }
     }
 
-    private static List<Reply> elements(Reply reply) throws IOException {
+    static List<Reply> elements(Reply reply) throws IOException {
         if (reply instanceof Reply.Array array) {
             return array.elements();
         }
         throw new IOException("an array was expected, not " + reply);
     }
 
-    private static long integer(Reply reply) throws IOException {
+    static long integer(Reply reply) throws IOException {
         if (reply instanceof Reply.Int number) {
             return number.value();
         }

@@ -17,17 +17,21 @@ public final class SearchBenchCommand extends Subcommand {
         fresh,
         beside,
         restart,
-        failover
+        failover,
+        export
     }
 
     @Option(names = "--only", paramLabel = "PART", split = ",", description = "of ${COMPLETION-CANDIDATES}")
     private List<Part> parts = List.of(Part.values());
 
-    @Option(names = "--documents", paramLabel = "COUNT", description = "of all parts but restart")
+    @Option(names = "--documents", paramLabel = "COUNT", description = "of the other parts")
     private int documentCount = 100_000;
 
     @Option(names = "--restart-documents", paramLabel = "COUNT", description = "of the node that is started again")
     private int restartDocumentCount = 1_000_000;
+
+    @Option(names = "--export-documents", paramLabel = "COUNT", description = "of export; half of them are counted")
+    private int exportDocumentCount = 2_000_000;
 
     @Option(names = "--nodes", paramLabel = "COUNT", split = ",", description = "the sizes of the clusters in fresh")
     private List<Integer> nodeCounts = List.of(1, 3);
@@ -42,6 +46,7 @@ public final class SearchBenchCommand extends Subcommand {
     protected int run() throws IOException {
         requireWithin("--documents", documentCount, TagField.COMMON.matches(), DOCUMENTS_MAX);
         requireWithin("--restart-documents", restartDocumentCount, TagField.COMMON.matches(), DOCUMENTS_MAX);
+        requireWithin("--export-documents", exportDocumentCount, 2 * TagField.COMMON.matches(), DOCUMENTS_MAX);
         requireWithin("--get-rate", getRate, 1, 10_000);
         nodeCounts.forEach(nodes -> requireWithin("--nodes", nodes, 1, 9));
         testbed.prepare(this::say);
@@ -52,6 +57,7 @@ public final class SearchBenchCommand extends Subcommand {
                 case fresh -> new WriteThenSearch(testbed, documents).measure(nodeCounts);
                 case beside -> new GetsBesideIndexing(testbed, documents).measure(getRate);
                 case restart -> new SearchAfterRestart(testbed, new TaggedDocuments(restartDocumentCount)).measure();
+                case export -> new CountAndExport(testbed, exportDocumentCount).measure();
                 case failover -> new SearchThroughFailover(testbed, documents).measure();
             }
         }

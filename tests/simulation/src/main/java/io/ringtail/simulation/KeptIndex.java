@@ -46,7 +46,11 @@ final class KeptIndex {
     Command next() {
         String lines = remedy;
         if (lines != null) {
-            changed();
+            remedy = null;
+            // An index that is altered goes on answering for its older fields.
+            if (!lines.startsWith("FT.ALTER")) {
+                changed();
+            }
             return new Command(lines, _ -> {});
         }
         int before = changes;
@@ -70,7 +74,6 @@ final class KeptIndex {
     }
 
     void wantAnotherField() {
-        changed();
         addedFields++;
     }
 

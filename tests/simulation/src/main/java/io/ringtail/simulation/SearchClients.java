@@ -49,6 +49,7 @@ final class SearchClients implements StrictWorkload {
         KEYS(" NOCONTENT" + ALL_ROWS, 1),
         SORT_KEYS(" NOCONTENT WITHSORTKEYS SORTBY " + DocumentType.NUMBER + ALL_ROWS, 2),
         CONTENTS(" RETURN 1 " + DocumentType.NUMBER + ALL_ROWS, 3),
+        CURSOR(" LOAD 2 __key " + DocumentType.NUMBER + " WITHCURSOR", 4),
         TOTAL(" LIMIT 0 0", 0);
 
         final String options;
@@ -161,7 +162,8 @@ final class SearchClients implements StrictWorkload {
     /** @param whenJudged runs if the search has succeeded outside of a first indexing */
     private Command search(KeptIndex index, Query query, Connection connection, Runnable whenJudged) {
         Shape shape = Shape.values()[random.nextInt(Shape.values().length)];
-        String lines = "FT.SEARCH " + index.name() + " " + query.text + shape.options;
+        String lines = (shape == Shape.CURSOR ? "FT.AGGREGATE " : "FT.SEARCH ") + index.name() + " " + query.text
+                + shape.options;
         boolean wasBuilt = index.isBuilt();
         int changes = index.changes();
         long lowestMillis = cluster.lowestWallMillis();
@@ -192,9 +194,12 @@ final class SearchClients implements StrictWorkload {
             return null;
         }
         List<Row> rows = new ArrayList<>();
-        for (int i = 1; i < words.size(); i += shape.wordsPerRow) {
+        // The one page of a cursor has a name before each key, and ends with the id 0.
+        int extra = shape == Shape.CURSOR ? 1 : 0;
+        for (int i = 1; i < words.size() - extra; i += shape.wordsPerRow) {
             String last = words.get(i + shape.wordsPerRow - 1);
-            rows.add(new Row(words.get(i), shape == Shape.KEYS ? null : Integer.valueOf(last.replace("#", ""))));
+            rows.add(
+                    new Row(words.get(i + extra), shape == Shape.KEYS ? null : Integer.valueOf(last.replace("#", ""))));
         }
         return rows;
     }

@@ -69,6 +69,23 @@ class SearchRulesTest {
     }
 
     @Test
+    void anAlteredIndexAnswersAtOnceAndIsFinishedAfterACrash() {
+        try (Stage stage = Stage.withSearch(3)) {
+            assertThat(stage.insist(0, "HSET k n 1 t a;" + CREATE)).isEqualTo("OK");
+            stage.pass(SAVE_MILLIS);
+            // A new index would wait for a comparison of the replicas.
+            stage.lose((_, _, type) -> type == MessageType.COMPARE);
+            assertThat(stage.ask(0, "FT.ALTER i SCHEMA ADD t TAG n AS m NUMERIC;" + SEARCH))
+                    .isEqualTo("1 k");
+            stage.crash(0, 100);
+            stage.lose((_, _, _) -> false);
+            stage.pass(SAVE_MILLIS);
+            assertThat(stage.node(0).documents("m").getFirst().indexed()).containsExactly("k 1");
+            assertThat(stage.insist(0, "FT.SEARCH i @t:{a} NOCONTENT")).isEqualTo("1 k");
+        }
+    }
+
+    @Test
     void aKeyIsFoundAgainWhenAWrongClockIsSetBack() {
         try (Stage stage = Stage.withSearch(1)) {
             assertThat(stage.ask(0, CREATE + ";HSET k n 1;EXPIRE k 3600;" + SEARCH))
@@ -104,14 +121,28 @@ class SearchRulesTest {
 
     @Test
     void aSearchBeginsAgainWhenTheHeaderOfAHashOvertakesItsFields() {
-        assertThat(searchWhileAHeaderArrives()).startsWith("1 key");
-        assertThat(searchWhileAHeaderArrives(Flaw.PARTIAL_KEY_BELIEVED)).isEqualTo("0");
+        assertThat(searchWhileAHeaderArrives(200, "", "EXISTS KEY")).startsWith("1 key");
+        assertThat(searchWhileAHeaderArrives(200, "", "EXISTS KEY", Flaw.PARTIAL_KEY_BELIEVED))
+                .isEqualTo("0");
     }
 
-    private static String searchWhileAHeaderArrives(Flaw... flaws) {
+    @Test
+    void aHashWithoutACountIsNotMissedWhileItIsReplaced() {
+        String expiry = ";HPEXPIRE KEY 1 FIELDS 1 f0";
+        assertThat(searchWhileAHeaderArrives(200, expiry, "EXISTS KEY")).startsWith("1 key");
+        assertThat(searchWhileAHeaderArrives(200, expiry, "HGET KEY f1")).startsWith("1 key");
+    }
+
+    @Test
+    void aHashIsNotMissedWhileMostOfItsManyFieldsHaveArrived() {
+        String most = IntStream.range(0, 1100).mapToObj(i -> " f" + i).collect(Collectors.joining("", "HMGET KEY", ""));
+        assertThat(searchWhileAHeaderArrives(1100, "", most)).startsWith("1 key");
+    }
+
+    private static String searchWhileAHeaderArrives(int fields, String then, String repair, Flaw... flaws) {
         try (Stage stage = Stage.withSearch(3, flaws)) {
             String key = stage.keysLedBy(0).getFirst();
-            String write = IntStream.range(0, 200)
+            String write = IntStream.range(0, fields)
                     .mapToObj(i -> " f" + i + " " + "x".repeat(100))
                     .collect(Collectors.joining("", "HSET " + key + " n 1", ""));
             assertThat(stage.insist(0, write + ";" + CREATE)).isEqualTo("OK");
@@ -122,11 +153,13 @@ class SearchRulesTest {
             stage.cut(0, 2, true);
             CompletableFuture<String> found = stage.send(2, SEARCH + " FILTER n 1 1");
             stage.pass(10);
-            assertThat(stage.ask(0, "MULTI;DEL " + key + ";" + write + ";EXEC")).isEqualTo("1 201");
+            assertThat(stage.ask(0, "MULTI;DEL " + key + ";" + write + then.replace("KEY", key) + ";EXEC"))
+                    .startsWith("1 " + (fields + 1));
+            stage.pass(5);
 
             // This read has to ask node 2, and repairs the header there.
             stage.lose((_, to, type) -> type == MessageType.CHANGES ? to == 1 : to == 0);
-            assertThat(stage.ask(1, "EXISTS " + key)).isEqualTo("1");
+            assertThat(stage.ask(1, repair.replace("KEY", key))).matches("[1x ]+");
             stage.pass(20);
 
             stage.lose((_, to, type) -> to == 2 && (type == MessageType.PROPOSE || type == MessageType.WRITE));

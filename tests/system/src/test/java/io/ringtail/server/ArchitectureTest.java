@@ -91,7 +91,13 @@ class ArchitectureTest {
             Map.entry("search.argument", List.of("protocol", "search.error", "search.expression")),
             Map.entry(
                     "search.aggregate",
-                    List.of("protocol", "search.argument", "search.content", "search.error", "search.expression")),
+                    List.of(
+                            "protocol",
+                            "search.argument",
+                            "search.content",
+                            "search.error",
+                            "search.expression",
+                            "search.text")),
             Map.entry(
                     "search.schema",
                     List.of(
@@ -131,6 +137,7 @@ class ArchitectureTest {
                             "search.error",
                             "search.expression",
                             "search.heap",
+                            "search.index",
                             "search.query",
                             "search.schema",
                             "search.text",
@@ -830,11 +837,13 @@ class ArchitectureTest {
                             "engine.changes",
                             "engine.record",
                             "search.schema",
+                            "search.text",
                             "server.config")),
             Map.entry(
                     "server.search.indexer",
                     List.of(
                             "cluster.changes",
+                            "cluster.clock",
                             "cluster.collection",
                             "cluster.execution",
                             "cluster.fetch",
@@ -903,9 +912,11 @@ class ArchitectureTest {
             Map.entry(
                     "server.search.command",
                     List.of(
+                            "cluster.collection",
                             "cluster.execution",
                             "cluster.fetch",
                             "cluster.membership",
+                            "cluster.message",
                             "cluster.node",
                             "cluster.replica",
                             "cluster.ring",
@@ -917,10 +928,15 @@ class ArchitectureTest {
                             "protocol.client",
                             "search.content",
                             "search.error",
+                            "search.inquiry",
+                            "search.query",
                             "search.schema",
+                            "search.text",
+                            "server.collection",
                             "server.command",
                             "server.command.json",
                             "server.command.service",
+                            "server.config",
                             "server.job.wiring",
                             "server.search.catalog",
                             "server.search.query",

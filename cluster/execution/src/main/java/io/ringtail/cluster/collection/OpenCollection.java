@@ -202,6 +202,11 @@ public final class OpenCollection {
         return endMillis;
     }
 
+    /** Whether the header does not tell how many elements there are. */
+    public boolean lacksCount() {
+        return hasOutside && held.outside() < 0;
+    }
+
     /** Whether fewer elements can be read than the header tells of. It looks for no more than so many. */
     public boolean lacksElements(int countMax) {
         if (!hasOutside) {

@@ -89,6 +89,9 @@ public final class ProtocolVersion {
     /** From which on a topology may have search indexes, and nodes exchange their change lists. */
     public static final int SEARCH = 13;
 
+    /** From which on indexes are altered in place and have synonyms, and SEARCH carries statistics and batches. */
+    public static final int SEARCH_ROUNDS = 14;
+
     /** NAMES, and feeds and followers in the catalog. */
     public static final int FEEDS = 13;
 

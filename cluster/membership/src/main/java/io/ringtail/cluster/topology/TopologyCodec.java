@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   quota, all of the above, and:
  *   at the end: flags (1): 1 if only owners vote, 2 if a catalog follows, 4 if quotas follow · [ catalog ]
  *               · [ quota (8) of each keyspace ]
- *   in version 14, which is written when there are teams, homes or lost members, all of the above, and:
+ *   in version 14, which is written for teams, homes, lost members or extended indexes, all of the above, and:
  *   two more flags: 8 if homes and losses follow, 16 if there are no teams
  *   at the end: [ epoch of the shards (8) · home of each keyspace · lost (1) of each departure ]
  *               · [ what {@link TeamsCodec} writes ]
@@ -80,7 +80,9 @@ public final class TopologyCodec {
      * of the protocol, or a newer one, can read it.
      */
     public static int versionOf(Topology topology) {
-        if (topology.hasTeams() || hasHomesOrLosses(topology)) {
+        if (topology.hasTeams()
+                || hasHomesOrLosses(topology)
+                || topology.catalog().entries().stream().anyMatch(IndexEntry::isExtended)) {
             return VERSION;
         }
         if (topology.onlyOwnersVote()

@@ -24,7 +24,17 @@ class ReaderCatalogTest {
             .nextWithFollowed(new TreeMap<>(Map.of(7L, 3L)));
 
     private static IndexEntry entry(int database, List<String> prefixes, String field) {
-        return new IndexEntry(1, database, "n\u00e4me", List.of(), -2, 5, prefixes, List.of("SCHEMA", field, "TEXT"));
+        return new IndexEntry(
+                1,
+                database,
+                "n\u00e4me",
+                List.of(),
+                -2,
+                5,
+                prefixes,
+                List.of("SCHEMA", field, "TEXT"),
+                false,
+                List.of());
     }
 
     private static byte[] encode(Topology topology) {
@@ -89,5 +99,17 @@ class ReaderCatalogTest {
     void damagedBytesAreReadOrRefused() {
         DamagedMessages.assertReadOrRefused(
                 encode(PLAIN.withCatalog(CATALOG)), in -> decode(in).catalog().watchedPrefixes());
+    }
+
+    @Test
+    void synonymsNeedTheNewerFormat() {
+        IndexEntry entry =
+                CATALOG.entries().getFirst().withSynonyms(List.of(new IndexEntry.SynonymEntry("group", "word", 7)));
+        Topology topology = PLAIN.withCatalog(CATALOG.next(List.of(entry)));
+        assertThat(TopologyCodec.versionOf(topology)).isEqualTo(ProtocolVersion.SEARCH_ROUNDS);
+        MessageWriter out = new MessageWriter();
+        entry.write(out);
+        assertThat(IndexEntry.read(new MessageReader().wrap(out.bytes(), 0, out.size())))
+                .isEqualTo(entry);
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,32 @@ class SearchInClusterTest {
 
             cluster.cutOff(2);
             assertThat(ask(cluster, 0, "FT.SEARCH i *")).startsWith("-NOREPLICAS");
+        }
+    }
+
+    @Test
+    void scoresAreThoseOfTheWholeIndexAndACursorOutlastsAJoin() throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(directory, 1, "replication-factor", "1")) {
+            assertThat(ask(cluster, 0, "FT.CREATE i SCHEMA t TEXT")).isEqualTo("+OK");
+            for (int i = 0; i < KEYS; i++) {
+                ask(cluster, 0, "HSET d:" + i + " t " + "dogs,".repeat(i % 7) + "cat body " + "x".repeat(100_000));
+            }
+            assertThat(ask(cluster, 0, "FT.SYNUPDATE i g hound dogs")).isEqualTo("+OK");
+            String search = "FT.SEARCH i hound|cat NOCONTENT WITHSCORES LIMIT 0 " + KEYS;
+            String alone = ask(cluster, 0, search);
+            String page = ask(cluster, 0, "FT.AGGREGATE i cat ADDSCORES LOAD 2 __key body WITHCURSOR COUNT 7");
+            String cursor = page.substring(page.lastIndexOf(':') + 1, page.length() - 1);
+            cluster.add("replication-factor", "1");
+            cluster.awaitShared();
+            assertThat(ask(cluster, 1, search)).startsWith("[:" + KEYS).isEqualTo(alone);
+            StringBuilder rows = new StringBuilder(page);
+            while (page.endsWith(cursor + "]")) {
+                page = ask(cluster, 1, "FT.CURSOR READ i " + cursor);
+                rows.append(page);
+            }
+            assertThat(Pattern.compile("d:\\d+").matcher(rows).results().map(each -> each.group()))
+                    .hasSize(KEYS)
+                    .doesNotHaveDuplicates();
         }
     }
 }

@@ -131,7 +131,7 @@ class SearchTest {
         assertThat(ask("FT.INFO j")).isEqualTo("-Unknown index name");
         assertThat(ask("FT.SEARCH j *")).isEqualTo("-j: no such index");
         assertThat(ask("FT.SEARCH i @t:{")).startsWith("-Syntax error");
-        assertThat(ask("FT.SUGADD a b 1")).contains("FT.SUGADD", "does not support");
+        assertThat(ask("FT.HYBRID a b 1")).contains("FT.HYBRID", "does not support");
         assertThat(client.ask("EVAL", "return redis.call('FT.SEARCH', 'i', '*')", "0"))
                 .contains("not allowed");
     }
@@ -246,5 +246,48 @@ class SearchTest {
         run("DEL d:1", "HSET d:3 t a n 3");
         restart(List.of(lost));
         assertThat(keys("@t:{a}")).isEqualTo("[:2, $d:2, $d:3]");
+    }
+
+    @Test
+    void suggestionsAreRankedByWeightAndNearness() throws IOException {
+        run("FT.SUGADD s Redis 2 PAYLOAD p", "FT.SUGADD s Redux 1", "FT.SUGADD s other 9", "ZADD z 1 a");
+        assertThat(ask("FT.SUGGET s rE WITHSCORES")).isEqualTo("[$Redis, $1, $Redux, $0.5]");
+        assertThat(ask("FT.SUGGET s re WITHPAYLOADS MAX 1")).isEqualTo("[$Redis, $p]");
+        assertThat(ask("FT.SUGADD s Redux 1.5 INCR")).isEqualTo(":3");
+        for (String typed : List.of("red", "ed", "rxed", "rad")) {
+            assertThat(ask("FT.SUGGET s " + typed + " FUZZY")).isEqualTo("[$Redux, $Redis]");
+        }
+        assertThat(ask("FT.SUGGET s rad")).isEqualTo("[]");
+        assertThat(ask("FT.SUGADD s Redux inf")).isEqualTo("-ERR invalid score");
+        assertThat(ask("FT.SUGDEL s Red")).isEqualTo(":0");
+        assertThat(ask("FT.SUGDEL s Redis")).isEqualTo(":1");
+        assertThat(ask("FT.SUGLEN s")).isEqualTo(":2");
+        assertThat(ask("FT.SUGADD z a 1")).startsWith("-WRONGTYPE");
+    }
+
+    @Test
+    void synonymsAndDictionariesNeedTheRightsToTheirKeys() throws IOException {
+        run("FT.CREATE i PREFIX 1 d: SCHEMA t TEXT n NUMERIC", "HSET d:1 t boy n 1", "HSET d:2 t baby n 2");
+        run("FT.SYNUPDATE i g Boy child", "FT.SYNUPDATE i g SKIPINITIALSCAN baby", "HSET d:3 t baby n 3");
+        run("FT.ALTER i SCHEMA ADD u TAG", "FT.DICTADD secret bay");
+        assertThat(keys("child")).isEqualTo("[:2, $d:1, $d:3]");
+        assertThat(ask("FT.SEARCH i child VERBATIM")).isEqualTo("[:0]");
+        assertThat(ask("FT.SPELLCHECK i bax TERMS INCLUDE secret")).isEqualTo("[[$TERM, $bax, [[$0, $bay]]]]");
+        assertThat(ask("FT.SPELLCHECK i bax TERMS INCLUDE none")).isEqualTo("-Dict does not exist: none");
+        run("ACL SETUSER reader on >word %R~d:* +@search", "AUTH reader word");
+        assertThat(ask("FT.SYNDUMP i")).isEqualTo("[$boy, [$g], $child, [$g], $baby, [$g]]");
+        for (String line :
+                List.of("FT.SPELLCHECK i bax TERMS INCLUDE secret", "FT.SYNUPDATE i g x", "FT.CONFIG SET TIMEOUT 1")) {
+            assertThat(ask(line)).as(line).startsWith("-NOPERM");
+        }
+    }
+
+    @Test
+    void theDefaultDialectCanBeSet() throws IOException {
+        createIndex();
+        run("FT.CONFIG SET DEFAULT_DIALECT 2", "FT.SEARCH i @n>1");
+        assertThat(ask("FT.SEARCH i @n>1 DIALECT 1")).startsWith("-Syntax error");
+        assertThat(ask("FT.CONFIG GET default_dialect")).isEqualTo("[[$DEFAULT_DIALECT, $2]]");
+        assertThat(ask("FT.CONFIG SET ON_TIMEOUT return")).isEqualTo("-ON_TIMEOUT is always fail");
     }
 }

@@ -419,6 +419,8 @@ public final class Settings {
             SettingType.number(1, 3_600_000, "MILLISECONDS"),
             "10000",
             "after which a search that names no TIMEOUT fails");
+    public static final Setting SEARCH_DEFAULT_DIALECT = changeable(
+            "search-default-dialect", SettingType.number(1, 4, "NUMBER"), "1", "of a query that names no DIALECT");
     public static final Setting BACKUP_AGE_MAX = changeable(
             "backup-age-max",
             SettingType.number(0, 366 * 86_400, "SECONDS"),

@@ -29,6 +29,7 @@ import io.ringtail.server.search.indexer.Indexer;
 import io.ringtail.server.search.indexer.KeyReader;
 import io.ringtail.server.search.indexer.KeyReaders;
 import io.ringtail.server.search.indexer.OpenIndex;
+import io.ringtail.server.search.indexer.PartialKeys;
 import io.ringtail.simulation.Program;
 import io.ringtail.simulation.check.IndexEqualsStore.Documents;
 import io.ringtail.simulation.world.SimulatedLoop;
@@ -161,7 +162,13 @@ final class SimulatedSearch {
                         && ring.replicas(
                                         ring.keyspace(key.bytes(), key.userKeyOffset(), key.userKeySize()), key.token())
                                 .contains(ring.topology().indexOf(node.selfId()))
-                        && reader.read(index, KeyReader.idOf(key), selection, null) instanceof Content content) {
+                        && reader.read(
+                                        index,
+                                        KeyReader.idOf(key),
+                                        selection,
+                                        KeyReader.Scrutiny.NONE,
+                                        new PartialKeys())
+                                instanceof Content content) {
                     documents.add(document(key.userKey(), text(content.byName().getOrDefault(path, new byte[0]))));
                 }
             }

@@ -88,7 +88,7 @@ record Conflicts(int first, int last, int lastBinding) {
         return command.has(CommandFlag.SCRIPT)
                 || command.has(CommandFlag.ALL_DATABASES)
                 || (selected == concern.database()
-                        && (command.name().equals("flushdb") || command.group().equals("search")));
+                        && (command.name().equals("flushdb") || command.name().equals("ft.del")));
     }
 
     private static boolean usesKeys(Concern concern, Command command, Request request, int selected) {

@@ -161,7 +161,7 @@ public final class NodeSearch {
         }
         IndexStatistics counted = open.local().statistics();
         BitSet stored = open.stored();
-        double indexedShare = 1 - (double) open.unscannedOf(stored).cardinality() / Math.max(1, stored.cardinality());
+        double indexedShare = 1 - (double) open.unfinishedOf(stored).cardinality() / Math.max(1, stored.cardinality());
         return new Indexing.Index(
                 database, name, counted.documents(), counted.failures(), counted.diskBytes(), indexedShare);
     }

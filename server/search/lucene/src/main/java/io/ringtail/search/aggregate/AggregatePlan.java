@@ -4,6 +4,8 @@ import io.ringtail.search.content.Selection;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.WorkMeter;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +39,31 @@ public record AggregatePlan(
 
     /** Begins the part of one node. */
     public PartialAggregation begin(Allowance allowance) {
-        return new PartialAggregation(loader, stages.getFirst(), allowance);
+        return new PartialAggregation(loader, stages.getFirst(), null, allowance);
+    }
+
+    /**
+     * Whether a cursor can read the rows in batches. Groups, neighbors and a second order need all rows at once. So
+     * does an order beside scores, because any write changes all scores.
+     */
+    public boolean streams() {
+        return cursor != null
+                && IntStream.range(0, stages.size())
+                        .allMatch(i -> !stages.get(i).setsTotal()
+                                && stages.get(i).collector() instanceof TopRows.Window window
+                                && (window.keys().isEmpty() || (i == 0 && !needsScores())));
+    }
+
+    /** Begins the part of one node in a batch of a cursor. */
+    public PartialAggregation beginBatch(byte[] start, Allowance allowance) {
+        return new PartialAggregation(loader, stages.getFirst(), start, allowance);
+    }
+
+    /** Like {@link #combine}, for the parts of the first batch. */
+    public AggregateResult stream(List<byte[]> parts, Allowance allowance) {
+        RowStream stream = new RowStream(stages);
+        List<AggregateRow> rows = stream.advance(parts, allowance);
+        return new AggregateResult(layout, rows, stream.matches(), Objects.requireNonNull(cursor), stream);
     }
 
     /**
@@ -49,14 +75,7 @@ public record AggregatePlan(
         WorkMeter meter = new WorkMeter(allowance);
         RowBudget budget = new RowBudget(allowance, meter);
         MergeableState<List<AggregateRow>> state = stages.getFirst().collector().apply(budget);
-        long total = 0;
-        for (byte[] part : parts) {
-            PartialReader in = new PartialReader(part, budget);
-            total += in.count();
-            in.require(total >= 0);
-            state.merge(in);
-            in.requireEnd();
-        }
+        long total = merge(parts, state, budget);
         List<AggregateRow> rows = state.finish();
         total = stages.getFirst().setsTotal() ? rows.size() : total;
         for (PipelineStage stage : stages.subList(1, stages.size())) {
@@ -66,11 +85,23 @@ public record AggregatePlan(
             budget.release();
             budget = next;
         }
-        return new AggregateResult(layout, rows, total, cursor == null ? CursorOptions.DEFAULT : cursor);
+        return new AggregateResult(layout, rows, total, cursor == null ? CursorOptions.DEFAULT : cursor, null);
     }
 
-    private static List<AggregateRow> run(
-            PipelineStage stage, List<AggregateRow> input, RowBudget budget, WorkMeter meter) {
+    /** Returns the count of matches. */
+    static long merge(List<byte[]> parts, MergeableState<?> state, RowBudget budget) {
+        long total = 0;
+        for (byte[] part : parts) {
+            PartialReader in = new PartialReader(part, budget);
+            total += in.count();
+            in.require(total >= 0);
+            state.merge(in);
+            in.requireEnd();
+        }
+        return total;
+    }
+
+    static List<AggregateRow> run(PipelineStage stage, List<AggregateRow> input, RowBudget budget, WorkMeter meter) {
         MergeableState<List<AggregateRow>> state = stage.collector().apply(budget);
         long sequence = 0;
         for (AggregateRow row : input) {

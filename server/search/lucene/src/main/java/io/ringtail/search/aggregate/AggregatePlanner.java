@@ -101,10 +101,6 @@ final class AggregatePlanner {
         sortKeys = null;
     }
 
-    private void endStage(TopRows.Window window, boolean setsTotal) {
-        endStage(budget -> new TopRows(window, budget), setsTotal);
-    }
-
     private void endStage(Function<RowBudget, MergeableState<List<AggregateRow>>> collector, boolean setsTotal) {
         stages.add(new PipelineStage(List.copyOf(steps), collector, setsTotal));
         steps.clear();

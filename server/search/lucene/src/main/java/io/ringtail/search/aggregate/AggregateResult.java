@@ -1,12 +1,15 @@
 package io.ringtail.search.aggregate;
 
 import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.search.error.Allowance;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a finished aggregation, which are written at once or in the pages of a cursor. Rows are dropped as they
+ * The rows of an aggregation, which are written at once or in the pages of a cursor. Rows are dropped as they
  * are written. Confined to one thread at a time.
  */
 public final class AggregateResult {
@@ -18,17 +21,35 @@ public final class AggregateResult {
      */
     private final long total;
 
+    /** Null if all rows are here from the start. */
+    private final @Nullable RowStream stream;
+
     private int pageSize;
     private long bytes;
     private boolean isFirstPage = true;
     private boolean hasMore = true;
 
-    AggregateResult(RowLayout layout, List<AggregateRow> rows, long total, CursorOptions cursor) {
+    AggregateResult(
+            RowLayout layout, List<AggregateRow> rows, long total, CursorOptions cursor, @Nullable RowStream stream) {
+        this.stream = stream;
         this.layout = layout;
         this.rows = new ArrayDeque<>(rows);
         this.total = total;
         pageSize = cursor.count();
         bytes = rows.stream().mapToLong(AggregateRow::heapBytes).sum();
+    }
+
+    /** The start of a batch that the next page needs, or null if the page can be written. */
+    public byte @Nullable [] lacking(int count) {
+        return stream == null || rows.size() >= (count > 0 ? count : pageSize) ? null : stream.start();
+    }
+
+    /** Takes the parts of that batch. */
+    public void add(List<byte[]> parts, Allowance allowance) {
+        for (AggregateRow row : Objects.requireNonNull(stream).advance(parts, allowance)) {
+            rows.add(row);
+            bytes += row.heapBytes();
+        }
     }
 
     public void writeAll(ReplyWriter reply) {

@@ -115,7 +115,7 @@ final class ColumnNames {
         }
         AggregateSource.Attribute attribute = source.attribute(name);
         if (attribute != null && attribute.isFolded() && !loadsAll) {
-            origin = new ColumnOrigin.Stored(attribute.identifier(), false, true);
+            origin = new ColumnOrigin.Stored(name, attribute.identifier(), false, true);
         }
         int column = target(name);
         origins.put(column, origin);
@@ -131,7 +131,7 @@ final class ColumnNames {
         }
         AggregateSource.Attribute attribute = source.attribute(field);
         if (attribute != null) {
-            return new ColumnOrigin.Stored(attribute.identifier(), attribute.isNumeric(), false);
+            return new ColumnOrigin.Stored(field, attribute.identifier(), attribute.isNumeric(), false);
         }
         if (field.equals(SCORE_PROPERTY) && origins.containsValue(ColumnOrigin.Builtin.SCORE)) {
             return ColumnOrigin.Builtin.SCORE;
@@ -142,7 +142,7 @@ final class ColumnNames {
             }
             paths.add(field);
         }
-        return new ColumnOrigin.Stored(field, false, false);
+        return new ColumnOrigin.Stored(field, field, false, false);
     }
 
     private int nextColumn() {

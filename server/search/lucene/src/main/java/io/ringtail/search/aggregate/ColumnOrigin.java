@@ -12,6 +12,6 @@ sealed interface ColumnOrigin {
     /** @param index among the distances that the query yields */
     record Distance(int index) implements ColumnOrigin {}
 
-    /** A field of a hash, or a JSON path. */
-    record Stored(String identifier, boolean isNumeric, boolean isFolded) implements ColumnOrigin {}
+    /** A field of a hash or a JSON path, with the name that the request has for it. */
+    record Stored(String name, String identifier, boolean isNumeric, boolean isFolded) implements ColumnOrigin {}
 }

@@ -2,9 +2,12 @@ package io.ringtail.search.aggregate;
 
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -17,7 +20,7 @@ final class GroupTable implements MergeableState<List<AggregateRow>> {
     /** Of the groups that one row joins through the arrays among its keys. */
     static final int COMBINATIONS_MAX = 1 << 16;
 
-    private static final int GROUP_BYTES = 256;
+    private static final int GROUP_BYTES = 352;
     private static final int REDUCER_BYTES = 160;
     private static final Datum[] NO_VALUES = new Datum[0];
     private static final List<Datum> NULL_KEY = List.of(Datum.Absent.NULL);
@@ -38,6 +41,9 @@ final class GroupTable implements MergeableState<List<AggregateRow>> {
     private final RowBudget budget;
     private final TreeMap<List<Datum>, Bucket> buckets = new TreeMap<>(Datum::compareLists);
 
+    /** A shortcut to the groups whose key is one text. Buffers are comparable, so collisions do no harm. */
+    private final Map<ByteBuffer, Bucket> byText = new HashMap<>();
+
     GroupTable(List<Integer> keyColumns, List<Reducer> reducers, RowBudget budget) {
         this.keyColumns = keyColumns;
         this.reducers = reducers;
@@ -47,6 +53,15 @@ final class GroupTable implements MergeableState<List<AggregateRow>> {
     /** An array in a key puts the row into the group of each element. */
     @Override
     public void add(AggregateRow row) {
+        if (keyColumns.size() == 1 && row.get(keyColumns.getFirst()) instanceof Datum.Text text) {
+            Bucket bucket = byText.get(ByteBuffer.wrap(text.bytes()));
+            if (bucket == null || AggregateRow.comparePositions(row, bucket.first) < 0) {
+                bucket = bucket(List.of(text), row);
+                byText.put(ByteBuffer.wrap(text.bytes()), bucket);
+            }
+            reduce(bucket, row, row.heapBytes());
+            return;
+        }
         List<List<Datum>> choices = new ArrayList<>(keyColumns.size());
         long combinations = 1;
         for (int column : keyColumns) {
@@ -59,10 +74,14 @@ final class GroupTable implements MergeableState<List<AggregateRow>> {
         }
         long rowBytes = row.heapBytes();
         for (int combination = 0; combination < combinations; combination++) {
-            for (MergeableState<Datum> state : bucket(key(choices, combination), row).states) {
-                budget.spend(rowBytes);
-                state.add(row);
-            }
+            reduce(bucket(key(choices, combination), row), row, rowBytes);
+        }
+    }
+
+    private void reduce(Bucket bucket, AggregateRow row, long rowBytes) {
+        for (MergeableState<Datum> state : bucket.states) {
+            budget.spend(rowBytes);
+            state.add(row);
         }
     }
 

@@ -9,6 +9,11 @@ package io.ringtail.search.aggregate;
 interface MergeableState<R> {
     void add(AggregateRow row);
 
+    /** Whether adding a row with these sort keys and this position would change nothing. */
+    default boolean drops(AggregateRow row) {
+        return false;
+    }
+
     void write(PartialWriter out);
 
     /** Adds what a state of the same step or reducer has written. */

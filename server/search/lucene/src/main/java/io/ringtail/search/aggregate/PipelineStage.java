@@ -21,18 +21,17 @@ record PipelineStage(
         static final int FILTER = -1;
     }
 
-    /** Runs the steps on a row, and adds the row to the state unless a step drops the row. */
+    /** Runs the steps on a row, and adds the row to the state unless a FILTER drops the row. */
     void feed(AggregateRow row, MergeableState<List<AggregateRow>> state, WorkMeter meter) {
         meter.beginRow();
         meter.spend(row.heapBytes());
         Evaluator evaluator = new Evaluator(meter);
         for (RowStep step : steps) {
             Datum value = evaluator.evaluate(step.expression(), row.values());
-            if (step.column() == RowStep.FILTER ? !value.isTrue() : value == Datum.Absent.MISSING) {
-                return;
-            }
             if (step.column() != RowStep.FILTER) {
                 row.set(step.column(), value);
+            } else if (!value.isTrue()) {
+                return;
             }
         }
         state.add(row);

@@ -5,20 +5,27 @@ import io.ringtail.search.content.DocumentId;
 import io.ringtail.search.content.Selection;
 import io.ringtail.search.expression.Datum;
 import io.ringtail.search.expression.JsonMatches;
+import io.ringtail.search.text.LowerCase;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a match of the query into the row that enters the pipeline. Immutable. */
 final class RowLoader {
     private final boolean isOnJson;
     private final Map<Integer, ColumnOrigin> origins;
+
+    /** The same by column. */
+    private final @Nullable ColumnOrigin[] byColumn;
+
     private final List<String> paths;
     private final int width;
     private final Selection selection;
@@ -31,6 +38,8 @@ final class RowLoader {
         this.origins = Map.copyOf(origins);
         this.paths = paths;
         width = origins.isEmpty() ? 0 : Collections.max(origins.keySet()) + 1;
+        byColumn = new ColumnOrigin[width];
+        origins.forEach((column, origin) -> byColumn[column] = origin);
         for (ColumnOrigin origin : origins.values()) {
             if (origin instanceof ColumnOrigin.Stored stored) {
                 identifiers.add(stored.identifier());
@@ -58,17 +67,41 @@ final class RowLoader {
 
     Datum[] load(byte[] id, List<Content.Value> fields, double score, double[] distances) {
         Map<String, Datum> stored = selected(fields);
-        Datum[] values = AggregateRow.missing(width);
-        origins.forEach((column, origin) -> values[column] = switch (origin) {
-            case ColumnOrigin.Builtin.KEY -> Datum.of(DocumentId.key(id));
-            case ColumnOrigin.Builtin.SCORE -> Datum.of(score);
+        Datum[] values = new Datum[width];
+        Arrays.setAll(values, column -> switch (byColumn[column]) {
             case ColumnOrigin.Builtin.ALL_FIELDS -> namesAndValues(fields);
-            case ColumnOrigin.Distance(int index) ->
-                Double.isNaN(distances[index]) ? Datum.Absent.MISSING : Datum.of(distances[index]);
             case ColumnOrigin.Stored field ->
                 convert(stored.getOrDefault(field.identifier(), Datum.Absent.MISSING), field);
+            case null, default -> ofMatch(byColumn[column], id, score, distances);
         });
         return values;
+    }
+
+    /** Loads some columns without the key, and leaves the others missing. Null if the index lacks one of them. */
+    Datum @Nullable [] loadIndexed(
+            IntPredicate isWanted, byte[] id, IndexedValues indexed, double score, double[] distances) {
+        Datum[] values = new Datum[width];
+        for (int column = 0; column < width; column++) {
+            ColumnOrigin origin = isWanted.test(column) ? byColumn[column] : null;
+            Datum value = origin instanceof ColumnOrigin.Stored field
+                    ? indexed.value(field.name(), field.isFolded())
+                    : ofMatch(origin, id, score, distances);
+            if (value == null || origin == ColumnOrigin.Builtin.ALL_FIELDS) {
+                return null;
+            }
+            values[column] = value;
+        }
+        return values;
+    }
+
+    private static Datum ofMatch(@Nullable ColumnOrigin origin, byte[] id, double score, double[] distances) {
+        if (origin instanceof ColumnOrigin.Distance(int index) && !Double.isNaN(distances[index])) {
+            return Datum.of(distances[index]);
+        }
+        if (origin == ColumnOrigin.Builtin.KEY) {
+            return Datum.of(DocumentId.key(id));
+        }
+        return origin == ColumnOrigin.Builtin.SCORE ? Datum.of(score) : Datum.Absent.MISSING;
     }
 
     private Map<String, Datum> selected(List<Content.Value> fields) {
@@ -87,8 +120,7 @@ final class RowLoader {
             return value;
         }
         if (field.isFolded()) {
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            return Datum.of(text.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+            return Datum.of(LowerCase.of(bytes));
         }
         double number = field.isNumeric() && !isOnJson ? value.toNumber() : Double.NaN;
         return Double.isNaN(number) ? value : Datum.of(number);

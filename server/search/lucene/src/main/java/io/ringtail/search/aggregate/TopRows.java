@@ -2,9 +2,11 @@ package io.ringtail.search.aggregate;
 
 import io.ringtail.search.expression.Datum;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Function;
 
 /**
  * SORTBY and LIMIT: keeps the first rows of an order in a heap whose root is the last of them. So the memory grows with
@@ -14,11 +16,28 @@ final class TopRows implements MergeableState<List<AggregateRow>> {
     record SortKey(int column, boolean isDescending) {}
 
     /** Which rows are wanted. Rows whose keys are equal are in the order of their positions. */
-    record Window(List<SortKey> keys, int offset, int count) implements Comparator<AggregateRow> {
+    record Window(List<SortKey> keys, int offset, int count)
+            implements Comparator<AggregateRow>, Function<RowBudget, MergeableState<List<AggregateRow>>> {
         static final Window ALL = new Window(List.of(), 0, Integer.MAX_VALUE);
 
         @Override
+        public MergeableState<List<AggregateRow>> apply(RowBudget budget) {
+            return new TopRows(this, budget);
+        }
+
+        @Override
         public int compare(AggregateRow left, AggregateRow right) {
+            int order = compareKeys(left, right);
+            return order != 0 ? order : AggregateRow.comparePositions(left, right);
+        }
+
+        /** Ties go by the id, so a write moves a row only if it changes a sort key. */
+        int compareStably(AggregateRow left, AggregateRow right) {
+            int order = compareKeys(left, right);
+            return order != 0 ? order : Arrays.compareUnsigned(left.id(), right.id());
+        }
+
+        private int compareKeys(AggregateRow left, AggregateRow right) {
             for (SortKey key : keys) {
                 Datum a = left.get(key.column());
                 Datum b = right.get(key.column());
@@ -29,7 +48,7 @@ final class TopRows implements MergeableState<List<AggregateRow>> {
                     return order;
                 }
             }
-            return AggregateRow.comparePositions(left, right);
+            return 0;
         }
     }
 
@@ -54,11 +73,16 @@ final class TopRows implements MergeableState<List<AggregateRow>> {
     }
 
     @Override
+    public boolean drops(AggregateRow row) {
+        return heap.size() == capacity && (capacity == 0 || window.compare(row, heap.element()) >= 0);
+    }
+
+    @Override
     public void add(AggregateRow row) {
+        if (drops(row)) {
+            return;
+        }
         if (heap.size() == capacity) {
-            if (capacity == 0 || window.compare(row, heap.element()) >= 0) {
-                return;
-            }
             budget.keep(-heap.remove().heapBytes());
         }
         budget.keep(row.heapBytes());

@@ -9,6 +9,11 @@ public interface ContentSource {
     @Nullable
     Content read(byte[] id, Selection selection) throws IOException;
 
+    /** The same for a key that seems to have lost a value. It also finds out whether a part has yet to arrive. */
+    default @Nullable Content readAfterLoss(byte[] id, Selection selection) throws IOException {
+        return read(id, selection);
+    }
+
     /**
      * Whether a key may have changed since the index was refreshed for this request. It costs next to nothing, and once
      * it is true it stays true. What was read before an answer of false is what the index has.

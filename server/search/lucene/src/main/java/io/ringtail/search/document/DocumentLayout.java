@@ -14,19 +14,22 @@ import org.apache.lucene.util.NumericUtils;
  * id           term and column: the id of the key
  * written      column: when the key was written
  * fingerprint  column: a hash of the indexed values
+ * present      column: a bit for each of the first 64 indexed values that the key has
  * expiry       term and column: when the key must be read again; only if it expires
  * score        column: the value of SCORE_FIELD; only if the key has one
  * missing      a term for each field with INDEXMISSING that the key lacks
  * fN           the words, tags, numbers, points or vector of the N-th field of the schema
  * sN           column: the value by which that field sorts
+ * dN           column: how sN differs from the stored value; only if it does
+ * fN+          column: the vectors behind the first; only if there are any
  * </pre>
  *
  * <p>A text field has each word and, at the same position, its stem behind a zero byte. The positions of a document run
  * on from one text field to the next, as in Redis.
  */
 public final class DocumentLayout {
-    /** Raise it with any change of what a document holds. Indexes of other versions are built anew. */
-    public static final int VERSION = 1;
+    /** Raise it with any change of what a document holds. {@code LastCommit} says which versions are kept. */
+    public static final int VERSION = 2;
 
     public static final String ID = "id";
     public static final String WRITTEN = "written";
@@ -34,6 +37,13 @@ public final class DocumentLayout {
     public static final String EXPIRY = "expiry";
     public static final String SCORE = "score";
     public static final String MISSING = "missing";
+    public static final String PRESENT = "present";
+
+    /** The sort column has the stored value in lower case. */
+    public static final long DIFFERS_IN_CASE = 1;
+
+    /** The sort column has only a part of the stored value, or another type. */
+    public static final long DIFFERS_IN_CONTENT = 2;
 
     /** Of a term that is kept as it is. Lucene's own bound is a little higher. */
     private static final int TERM_BYTES_MAX = 32_000;
@@ -46,6 +56,10 @@ public final class DocumentLayout {
 
     public static String sortColumnOf(SchemaField field) {
         return "s" + field.index();
+    }
+
+    public static String differenceColumnOf(SchemaField field) {
+        return "d" + field.index();
     }
 
     public static VectorField vectorsOf(SchemaField field) {

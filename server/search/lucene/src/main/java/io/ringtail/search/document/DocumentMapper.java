@@ -2,7 +2,6 @@ package io.ringtail.search.document;
 
 import io.ringtail.search.content.Content;
 import io.ringtail.search.content.DocumentId;
-import io.ringtail.search.content.JsonSlice;
 import io.ringtail.search.content.Selection;
 import io.ringtail.search.expression.Datum;
 import io.ringtail.search.expression.JsonMatches;
@@ -50,12 +49,30 @@ public record DocumentMapper(IndexDefinition definition) {
     public long fingerprint(Content content) {
         Map<String, byte[]> values = content.byName();
         Selection indexed = definition.indexed();
+        // A field that FT.ALTER adds may read a value that is indexed already.
         long fingerprint =
-                Fingerprint.add(Fingerprint.EMPTY, indexed.isWhole() ? values.get(Selection.ROOT_PATH) : null);
+                Fingerprint.add(definition.fields().size(), indexed.isWhole() ? values.get(Selection.ROOT_PATH) : null);
         for (String name : indexed.names()) {
             fingerprint = Fingerprint.add(fingerprint, values.get(name));
         }
         return fingerprint;
+    }
+
+    /** See {@link DocumentLayout#PRESENT}. */
+    public long present(Content content) {
+        Map<String, byte[]> values = content.byName();
+        List<String> names = definition.indexed().names();
+        long present = 0;
+        for (int i = 0; i < Math.min(names.size(), Long.SIZE); i++) {
+            present |= values.containsKey(names.get(i)) ? 1L << i : 0;
+        }
+        return present;
+    }
+
+    /** Whether a content may lack a value that an earlier document of its key has. */
+    public boolean mayHaveLost(long presentBefore, Content content) {
+        return (presentBefore & ~present(content)) != 0
+                || definition.indexed().names().size() > Long.SIZE;
     }
 
     /** The fields of the document, which may be indexed once. Null if the FILTER of the index leaves the key out. */
@@ -73,6 +90,7 @@ public record DocumentMapper(IndexDefinition definition) {
         fields.add(new BinaryDocValuesField(DocumentLayout.ID, new BytesRef(id)));
         fields.add(new NumericDocValuesField(DocumentLayout.WRITTEN, content.writtenHlc()));
         fields.add(new NumericDocValuesField(DocumentLayout.FINGERPRINT, fingerprint));
+        fields.add(new NumericDocValuesField(DocumentLayout.PRESENT, present(content)));
         if (content.expiryMillis() != Long.MAX_VALUE) {
             BytesRef term = DocumentLayout.expiryTerm(content.expiryMillis());
             fields.add(new StringField(DocumentLayout.EXPIRY, term, Field.Store.NO));
@@ -112,7 +130,7 @@ public record DocumentMapper(IndexDefinition definition) {
     }
 
     /** A language that has no stemmer here counts as none. */
-    private Language language(Map<String, byte[]> values) {
+    public Language language(Map<String, byte[]> values) {
         Datum value = datum(values, definition.identifier(IndexSettings.SpecialField.LANGUAGE_FIELD));
         Language named = value instanceof Datum.Text(byte[] name)
                 ? Language.find(new String(name, StandardCharsets.UTF_8))
@@ -147,21 +165,46 @@ public record DocumentMapper(IndexDefinition definition) {
     /** Returns the count of values that the field has. */
     private int addValue(SchemaField field, byte[] value, WordStream.DocumentText text, List<IndexableField> fields)
             throws UnfitValueException {
-        List<JsonSlice> scalars = definition.isOnJson() ? FieldValues.scalars(field, value) : null;
-        if (scalars != null && scalars.isEmpty()) {
+        if (field.type() instanceof SchemaField.Vector) {
+            List<float[]> vectors = definition.isOnJson()
+                    ? FieldValues.vectors(field, value)
+                    : List.of(FieldValues.vector(field, value));
+            fields.addAll(DocumentLayout.vectorsOf(field).indexable(vectors));
+            return vectors.size();
+        }
+        List<byte[]> texts =
+                definition.isOnJson() ? FieldValues.texts(field, FieldValues.scalars(field, value)) : List.of(value);
+        IndexableField column = texts.isEmpty() ? null : sortColumn(field, texts.getFirst());
+        long difference = difference(field, value, column == null ? null : column.binaryValue());
+        if (difference != 0) {
+            fields.add(new NumericDocValuesField(DocumentLayout.differenceColumnOf(field), difference));
+        }
+        if (column == null) {
             return 0;
         }
-        if (field.type() instanceof SchemaField.Vector) {
-            float[] vector = scalars == null ? FieldValues.vector(field, value) : FieldValues.vector(field, scalars);
-            fields.add(DocumentLayout.vectorsOf(field).indexable(vector));
-            return 1;
-        }
-        List<byte[]> texts = scalars == null ? List.of(value) : FieldValues.texts(field, scalars);
-        fields.add(sortColumn(field, texts.getFirst()));
+        fields.add(column);
         if (!field.has(SchemaField.Flag.NOINDEX)) {
             addSearchable(field, texts, text, fields);
         }
         return texts.size();
+    }
+
+    /** How the sort column differs from what an aggregation would read of the key; 0 if it does not. */
+    private long difference(SchemaField field, byte[] value, @Nullable BytesRef sorted) {
+        Datum stored = definition.isOnJson() ? JsonMatches.first(value) : Datum.of(value);
+        if (field.type() instanceof SchemaField.Numeric
+                && (!definition.isOnJson() || stored instanceof Datum.Numeric)) {
+            return 0;
+        }
+        if (sorted == null || !(stored instanceof Datum.Text(byte[] text))) {
+            return stored == Datum.Absent.MISSING ? 0 : DocumentLayout.DIFFERS_IN_CONTENT;
+        }
+        if (sorted.bytesEquals(new BytesRef(text))) {
+            return 0;
+        }
+        return sorted.bytesEquals(new BytesRef(LowerCase.of(text)))
+                ? DocumentLayout.DIFFERS_IN_CASE
+                : DocumentLayout.DIFFERS_IN_CONTENT;
     }
 
     private static void addSearchable(

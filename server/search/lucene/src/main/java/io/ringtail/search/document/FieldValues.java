@@ -95,7 +95,25 @@ final class FieldValues {
         return checked(field, field.vectorOptions().fromBlob(blob));
     }
 
-    static float[] vector(SchemaField field, List<JsonSlice> scalars) throws UnfitValueException {
+    /** Each match of a path is one vector, unless the matches are the numbers of a vector. */
+    static List<float[]> vectors(SchemaField field, byte[] matches) throws UnfitValueException {
+        List<JsonSlice> found = JsonSlice.of(matches).elements(COUNT_MAX + 1);
+        checkCount(field, found.size());
+        found.removeIf(match -> match.kind() == JsonSlice.Kind.NULL);
+        if (found.stream().anyMatch(match -> match.kind() != JsonSlice.Kind.ARRAY)) {
+            return List.of(vector(field, found));
+        }
+        List<float[]> vectors = new ArrayList<>();
+        for (JsonSlice match : found) {
+            List<JsonSlice> numbers = match.elements(COUNT_MAX);
+            if (!numbers.isEmpty()) {
+                vectors.add(vector(field, numbers));
+            }
+        }
+        return vectors;
+    }
+
+    private static float[] vector(SchemaField field, List<JsonSlice> scalars) throws UnfitValueException {
         double[] numbers = new double[scalars.size()];
         for (int i = 0; i < numbers.length; i++) {
             JsonSlice scalar = scalars.get(i);

@@ -29,10 +29,12 @@ final class WordStream extends TokenStream {
     static final class DocumentText {
         private final StopWords stopWords;
         private final WordStemmer stemmer;
+        private final Language language;
         private int nextPosition;
 
         DocumentText(StopWords stopWords, Language language) {
             this.stopWords = stopWords;
+            this.language = language;
             stemmer = new WordStemmer(language);
         }
     }
@@ -86,7 +88,7 @@ final class WordStream extends TokenStream {
             } else if (values.hasNext()) {
                 byte[] value = values.next();
                 document.nextPosition += splitter == null ? 0 : VALUE_GAP;
-                splitter = new WordSplitter(value);
+                splitter = new WordSplitter(value, document.language);
                 if (value.length == 0 && field.has(SchemaField.Flag.INDEXEMPTY)) {
                     return value;
                 }

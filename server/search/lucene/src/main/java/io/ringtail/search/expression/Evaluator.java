@@ -6,8 +6,9 @@ import java.util.List;
 /**
  * Computes expressions over the values of a row. Confined to the thread that runs the request.
  *
- * <p>A missing property makes the whole expression missing, so that APPLY and FILTER drop the row. The exceptions are
- * {@code exists}, {@code format}, an operand that is never reached, and an {@code ||} whose other side is true.
+ * <p>A missing property makes the whole expression missing, so APPLY sets nothing and FILTER drops the row. The
+ * exceptions are {@code exists}, {@code format}, an operand that is never reached, and an {@code ||} whose other
+ * side is true.
  */
 public final class Evaluator {
     /** What a comparison makes of operands that do not fit each other. */

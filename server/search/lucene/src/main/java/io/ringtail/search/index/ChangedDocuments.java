@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangedDocuments {
 
+    private static final int ENTRY_LONGS = 4;
+
     private final BytesRefHash ids = new BytesRefHash();
     private final BitSet deletions = new BitSet();
-    private long[] fingerprints = {};
-    private long[] expiries = {};
+    private long[] entries = {};
 
     int size() {
         return ids.size();
@@ -28,10 +29,12 @@ final class ChangedDocuments {
         int change = added < 0 ? ~added : added;
         deletions.set(change, entry == null);
         if (entry != null) {
-            fingerprints = ArrayUtil.grow(fingerprints, change + 1);
-            expiries = ArrayUtil.grow(expiries, change + 1);
-            fingerprints[change] = entry.fingerprint();
-            expiries[change] = entry.expiryMillis();
+            int at = change * ENTRY_LONGS;
+            entries = ArrayUtil.grow(entries, at + ENTRY_LONGS);
+            entries[at] = entry.fingerprint();
+            entries[at + 1] = entry.expiryMillis();
+            entries[at + 2] = entry.writtenHlc();
+            entries[at + 3] = entry.present();
         }
     }
 
@@ -47,10 +50,11 @@ final class ChangedDocuments {
     /** Null for a deletion. */
     @Nullable
     Entry entry(int change) {
-        return deletions.get(change) ? null : new Entry(fingerprints[change], expiries[change]);
+        int at = change * ENTRY_LONGS;
+        return deletions.get(change) ? null : new Entry(entries[at], entries[at + 1], entries[at + 2], entries[at + 3]);
     }
 
     long heapBytes() {
-        return ids.ramBytesUsed() + 2L * Long.BYTES * fingerprints.length;
+        return ids.ramBytesUsed() + (long) Long.BYTES * entries.length;
     }
 }

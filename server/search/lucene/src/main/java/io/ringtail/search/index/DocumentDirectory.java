@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * toward the budget of the buffers. Confined to the indexer.
  */
 final class DocumentDirectory {
-    record Entry(long fingerprint, long expiryMillis) {}
+    record Entry(long fingerprint, long expiryMillis, long writtenHlc, long present) {}
 
     private ChangedDocuments changes = new ChangedDocuments();
     private IndexReader reader;
@@ -102,7 +102,9 @@ final class DocumentDirectory {
             if (doc != DocIdSetIterator.NO_MORE_DOCS) {
                 return new Entry(
                         number(segment.reader(), DocumentLayout.FINGERPRINT, doc, 0),
-                        number(segment.reader(), DocumentLayout.EXPIRY, doc, Long.MAX_VALUE));
+                        number(segment.reader(), DocumentLayout.EXPIRY, doc, Long.MAX_VALUE),
+                        number(segment.reader(), DocumentLayout.WRITTEN, doc, 0),
+                        number(segment.reader(), DocumentLayout.PRESENT, doc, -1));
             }
         }
         return null;

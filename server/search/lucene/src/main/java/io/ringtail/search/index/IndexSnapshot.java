@@ -23,15 +23,18 @@ public final class IndexSnapshot {
     private final IndexReader reader;
     private final IndexSearcher searcher;
     private final SlotDocuments slots;
+    private final LiveCounts.KnownSizes sizes;
     private final long diskBytes;
     private final int segmentCount;
     private final long vectorsOutsideGraphs;
     private volatile boolean isVerified;
 
     /** Takes over the caller's reference to the reader. */
-    IndexSnapshot(IndexReader reader, SlotDocuments slots, List<VectorField> vectorFields) throws IOException {
+    IndexSnapshot(IndexReader reader, SlotDocuments slots, LiveCounts.KnownSizes sizes, List<VectorField> vectorFields)
+            throws IOException {
         this.reader = reader;
         this.slots = slots;
+        this.sizes = sizes;
         searcher = new IndexSearcher(reader);
         // Lucene's cache is static, so the nodes in one process would share it, and no budget would count it.
         searcher.setQueryCache(null);
@@ -81,6 +84,11 @@ public final class IndexSnapshot {
             }
         }
         return counted;
+    }
+
+    /** @param wanted hash slots, or null for all */
+    public LiveCounts liveCounts(@Nullable BitSet wanted) throws IOException {
+        return new LiveCounts(reader, slots, wanted, sizes);
     }
 
     IndexReader reader() {

@@ -4,6 +4,8 @@ import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.document.Fingerprint;
 import io.ringtail.search.schema.IndexDefinition;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
@@ -54,11 +56,18 @@ record LastCommit(
     }
 
     static String identityOf(IndexDefinition definition) {
+        return identities(DocumentLayout.VERSION, definition.wordsWithoutSkip()).getLast();
+    }
+
+    /** One for each beginning of the words. FT.ALTER only appends words, so its earlier definitions are among them. */
+    private static List<String> identities(int layout, List<byte[]> words) {
+        List<String> identities = new ArrayList<>();
         long fingerprint = Fingerprint.EMPTY;
-        for (byte[] word : definition.words()) {
+        for (byte[] word : words) {
             fingerprint = Fingerprint.add(fingerprint, word);
+            identities.add(layout + ":" + Long.toHexString(fingerprint));
         }
-        return DocumentLayout.VERSION + ":" + Long.toHexString(fingerprint);
+        return identities;
     }
 
     private static LastCommit empty(Directory directory, @Nullable String discarded) throws IOException {
@@ -69,7 +78,9 @@ record LastCommit(
         DirectoryReader reader = DirectoryReader.open(directory);
         try {
             Map<String, String> data = reader.getIndexCommit().getUserData();
-            if (!identityOf(definition).equals(data.get(IDENTITY))) {
+            if (!identities(DocumentLayout.VERSION, definition.wordsWithoutSkip())
+                            .contains(data.get(IDENTITY))
+                    && !identities(1, definition.words()).contains(data.get(IDENTITY))) {
                 throw new CorruptIndexException("the index has another definition or layout", directory.toString());
             }
             long verifiedBytes = 0;

@@ -64,8 +64,10 @@ public final class LocalIndex implements Closeable {
     private final BufferBudget budget;
     private final BufferBudget.Buffer buffer = this::spill;
     private final SlotDocuments slots = new SlotDocuments();
+    private final LiveCounts.KnownSizes sizes = new LiveCounts.KnownSizes();
     private final IndexingFailures failures;
     private final @Nullable String discarded;
+    private final boolean wasOutdated;
 
     // Confined to the indexer.
     private final LazyWriter writer;
@@ -91,10 +93,12 @@ public final class LocalIndex implements Closeable {
         budget = resources.buffers();
         failures = new IndexingFailures(commit.data().getOrDefault(FAILURES, ""));
         discarded = commit.discarded();
+        wasOutdated = !commit.data().isEmpty()
+                && !LastCommit.identityOf(definition).equals(commit.data().get(LastCommit.IDENTITY));
         writer = new LazyWriter(directory, vectorFields, resources);
         documents = new DocumentDirectory(commit.reader());
         recent = new RecentDocuments(mapper, commit.reader());
-        snapshot = new IndexSnapshot(commit.reader(), slots, vectorFields);
+        snapshot = new IndexSnapshot(commit.reader(), slots, sizes, vectorFields);
         committed = commit.data().entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(NOTE_PREFIX))
                 .collect(Collectors.toUnmodifiableMap(
@@ -109,8 +113,8 @@ public final class LocalIndex implements Closeable {
     }
 
     /**
-     * Makes the document of a key what its content says, or deletes it. Does nothing if the indexed values are the same
-     * and expire no sooner, unless the stored expiry has come. A value of the wrong type keeps the key out, and is
+     * Makes the document of a key what its content says, or deletes it. The document always gets the time of the
+     * last write, so that ties have one order on all replicas. A value of the wrong type keeps the key out, and is
      * counted.
      */
     public void update(byte[] id, @Nullable Content content, long nowMillis) throws IOException {
@@ -123,6 +127,26 @@ public final class LocalIndex implements Closeable {
             }
             return this;
         });
+    }
+
+    /** Whether a write may have taken a value away that the document of the key has. */
+    public boolean mayLoseValues(byte[] id, Content content) throws IOException {
+        return content.values().size() < definition.indexed().names().size()
+                && asIndexer(() -> documents.find(id) instanceof DocumentDirectory.Entry old
+                        && old.writtenHlc() != content.writtenHlc()
+                        && old.fingerprint() != mapper.fingerprint(content)
+                        && mapper.mayHaveLost(old.present(), content));
+    }
+
+    /** Whether the key has a document that was made of another write. */
+    public boolean hasOtherWrite(byte[] id, long writtenHlc) throws IOException {
+        return asIndexer(
+                () -> documents.find(id) instanceof DocumentDirectory.Entry old && old.writtenHlc() != writtenHlc);
+    }
+
+    /** Whether the index was opened with documents of an earlier definition or layout. The caller updates them all. */
+    public boolean wasOutdated() {
+        return wasOutdated;
     }
 
     /** Whether the key has a document, refreshed or not. */
@@ -296,7 +320,19 @@ public final class LocalIndex implements Closeable {
                 && old.fingerprint() == fingerprint
                 && old.expiryMillis() <= content.expiryMillis()
                 && old.expiryMillis() > nowMillis) {
-            return;
+            if (old.writtenHlc() == content.writtenHlc()) {
+                return;
+            }
+            // Lucene writes a whole column again for one new value. That pays only if it keeps a vector in its graph.
+            if (!vectorFields.isEmpty()) {
+                writer.get().updateNumericDocValue(idTerm(id), DocumentLayout.WRITTEN, content.writtenHlc());
+                recent.note(id, content);
+                changed(
+                        id,
+                        new DocumentDirectory.Entry(
+                                fingerprint, old.expiryMillis(), content.writtenHlc(), old.present()));
+                return;
+            }
         }
         List<IndexableField> fields = null;
         try {
@@ -309,7 +345,10 @@ public final class LocalIndex implements Closeable {
             // Without a term Lucene only adds, and need not look for the id in every segment again.
             writer.get().updateDocument(old == null ? null : idTerm(id), fields);
             recent.note(id, content);
-            changed(id, new DocumentDirectory.Entry(fingerprint, content.expiryMillis()));
+            changed(
+                    id,
+                    new DocumentDirectory.Entry(
+                            fingerprint, content.expiryMillis(), content.writtenHlc(), mapper.present(content)));
         } else if (old != null) {
             delete(id);
         }
@@ -365,7 +404,7 @@ public final class LocalIndex implements Closeable {
     private void replaceSnapshot(IndexReader reader) throws IOException {
         IndexSnapshot old = snapshot;
         try {
-            snapshot = new IndexSnapshot(reader, slots, vectorFields);
+            snapshot = new IndexSnapshot(reader, slots, sizes, vectorFields);
         } catch (IOException | RuntimeException e) {
             IOUtils.closeWhileSuppressingExceptions(e, reader);
             throw e;

@@ -41,6 +41,11 @@ final class WithoutDocuments extends FilterLeafReader implements Bits {
         return more;
     }
 
+    /** Nobody changes the array. */
+    int[] hidden() {
+        return hidden;
+    }
+
     @Override
     public Bits getLiveDocs() {
         return this;

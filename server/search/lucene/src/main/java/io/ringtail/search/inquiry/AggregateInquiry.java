@@ -10,11 +10,13 @@ import io.ringtail.search.aggregate.PartialAggregation;
 import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.match.FieldColumns;
 import io.ringtail.search.match.Hit;
 import io.ringtail.search.match.HitLoader;
 import io.ringtail.search.match.HitOrder;
 import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.match.Matches;
+import io.ringtail.search.match.Relevance;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.query.QueryOptions;
 import io.ringtail.search.query.QueryParser;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * FT.AGGREGATE: feeds the matches of the query into the pipeline. The answer of a node is its plan's part. Immutable.
  */
 record AggregateInquiry(MatchRequest matching, AggregatePlan plan, long timeoutMillis) implements Inquiry {
+    /** Bounds the time of a batch whose FILTER keeps few rows. */
+    private static final int BATCH_MATCHES_MAX = 4096;
+
     static AggregateInquiry parse(IndexDefinition definition, List<byte[]> words) {
         QueryOptions options = new QueryOptions(definition);
         AggregateRequest request = AggregateRequest.parse(words.subList(1, words.size()), (all, index) -> {
@@ -47,39 +52,84 @@ record AggregateInquiry(MatchRequest matching, AggregatePlan plan, long timeoutM
     }
 
     @Override
+    public int fieldsNeeded() {
+        return matching.fieldsNeeded();
+    }
+
+    @Override
+    public List<Long> statistics(LocalIndex index, Scope scope) throws IOException {
+        return index.read(snapshot -> Relevance.count(matching, snapshot, scope.slots(), scope.allowance()));
+    }
+
+    @Override
     public byte[] answer(LocalIndex index, Scope scope) throws IOException {
         return index.read(snapshot -> {
-            Matches matches =
-                    new Matches(snapshot.searcher(), snapshot.inSlots(scope.slots()), matching, scope.allowance());
+            Matches matches = scope.matches(snapshot, matching);
             HitLoader loader = new HitLoader(matches, matching, plan.selection(), scope.contents(), scope.allowance());
-            PartialAggregation part = plan.begin(scope.allowance());
-            ParsedQuery.Knn knn = matching.query().knn();
-            if (knn == null) {
-                matches.forEach(hit -> feed(hit, loader, part));
-            } else {
-                for (Hit hit : matches.nearest(knn, knn.count())) {
-                    feed(hit, loader, part);
+            byte[] start = plan.streams() ? scope.batchStart() : null;
+            PartialAggregation part =
+                    start == null ? plan.begin(scope.allowance()) : plan.beginBatch(start, scope.allowance());
+            FieldColumns columns = new FieldColumns(
+                    snapshot.searcher().getIndexReader(), matching.definition(), scope.completeFields());
+            Matches.HitConsumer feed = hit -> {
+                columns.moveTo(hit);
+                if (!part.maybeSkip(hit.writtenHlc())
+                        && !part.maybeAddIndexed(
+                                hit.id(), hit.writtenHlc(), columns::value, hit.score(), matches.distances(hit))
+                        && loader.load(hit) instanceof HitLoader.Loaded row) {
+                    part.add(hit.id(), hit.writtenHlc(), row.content().values(), hit.score(), row.distances());
                 }
-            }
+            };
+            offer(matches, part, feed);
             return part.finish();
         });
     }
 
-    private static void feed(Hit hit, HitLoader loader, PartialAggregation part) throws IOException {
-        HitLoader.Loaded row = part.maybeSkip(hit.writtenHlc()) ? null : loader.load(hit);
-        if (row != null) {
-            part.add(hit.id(), hit.writtenHlc(), row.content().values(), hit.score(), row.distances());
+    private void offer(Matches matches, PartialAggregation part, Matches.HitConsumer feed) throws IOException {
+        if (matching.query().knn() instanceof ParsedQuery.Knn knn) {
+            for (Hit hit : matches.nearest(knn, knn.count())) {
+                feed.accept(hit);
+            }
+        } else if (part.startId() instanceof byte[] startId) {
+            Matches.Page page = matches.behind(startId, BATCH_MATCHES_MAX);
+            List<Hit> hits = page.hits();
+            for (int i = 0; i < hits.size() && !part.isFull(); i++) {
+                feed.accept(hits.get(i));
+            }
+            part.endBatch(
+                    page.total(),
+                    hits.size() < BATCH_MATCHES_MAX ? null : hits.getLast().id());
+        } else {
+            matches.forEach(feed);
         }
     }
 
     @Override
     public SearchResult combine(List<byte[]> answers, Allowance allowance) {
-        AggregateResult result = plan.combine(answers, allowance);
+        return resultOf(plan.combine(answers, allowance));
+    }
+
+    @Override
+    public SearchResult combineBatches(List<byte[]> answers, Allowance allowance) {
+        return plan.streams() ? resultOf(plan.stream(answers, allowance)) : combine(answers, allowance);
+    }
+
+    private SearchResult resultOf(AggregateResult result) {
         CursorOptions cursor = plan.cursor();
         return cursor == null ? (SearchResult.Whole) result::writeAll : new Pages(result, cursor.idleMillisMax());
     }
 
     private record Pages(AggregateResult result, long idleMillisMax) implements SearchResult.Paged {
+        @Override
+        public byte @Nullable [] lacking(int count) {
+            return result.lacking(count);
+        }
+
+        @Override
+        public void add(List<byte[]> answers, Allowance allowance) {
+            result.add(answers, allowance);
+        }
+
         @Override
         public void writeNext(ReplyWriter reply, int count) {
             result.writeNext(reply, count);

@@ -89,7 +89,7 @@ record InfoReply(
                     map.bytes(
                             "SEPARATOR",
                             separator == SchemaField.Tag.NO_SEPARATOR ? new byte[0] : new byte[] {(byte) separator});
-                case SchemaField.Vector(VectorOptions options) -> addVectorOptions(options, map);
+                case SchemaField.Vector(VectorOptions options, boolean _) -> addVectorOptions(options, map);
                 case SchemaField.Numeric _, SchemaField.Geo _ -> {}
             }
             map.writeWithFlags(reply, field.flags().stream().map(Enum::name).toList());

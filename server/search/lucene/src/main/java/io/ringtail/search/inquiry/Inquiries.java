@@ -5,6 +5,7 @@ import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Parses the commands that read an index. The words are those behind the name of the index. Each method throws a
@@ -33,6 +34,19 @@ public final class Inquiries {
             throw new SearchException("Not a tag field");
         }
         return new TagValuesInquiry(field);
+    }
+
+    /** @param isInLines for FT.EXPLAINCLI */
+    public static Inquiry explain(IndexDefinition definition, List<byte[]> words, boolean isInLines) {
+        return new ExplainInquiry(
+                definition, SearchParser.parse(definition, words).matching().query(), isInLines);
+    }
+
+    /** @param dictionaries the words of {@link SpellingOptions#dictionaries}. Only the client's node needs them */
+    public static Inquiry spelling(
+            IndexDefinition definition, List<byte[]> words, Map<String, List<byte[]>> dictionaries) {
+        requireWords(!words.isEmpty(), "ft.spellcheck");
+        return new SpellingInquiry(definition, words, dictionaries);
     }
 
     /** The numbers are those of the open cursors at the client's node. */

@@ -20,9 +20,24 @@ public interface Inquiry {
         return List.of();
     }
 
+    /** So many fields at the start of the schema suffice for the answer. */
+    default int fieldsNeeded() {
+        return 0;
+    }
+
+    /** Numbers that must be added up over all slots before any node can answer. Empty if there are none. */
+    default List<Long> statistics(LocalIndex index, Scope scope) throws IOException {
+        return List.of();
+    }
+
     /** One node's part, as bytes that may travel. */
     byte[] answer(LocalIndex index, Scope scope) throws IOException;
 
     /** @param answers of nodes whose slots do not overlap. Malformed bytes cause a SearchException */
     SearchResult combine(List<byte[]> answers, Allowance allowance);
+
+    /** The same for answers whose scopes had a {@link Scope#batchStart}. */
+    default SearchResult combineBatches(List<byte[]> answers, Allowance allowance) {
+        return combine(answers, allowance);
+    }
 }

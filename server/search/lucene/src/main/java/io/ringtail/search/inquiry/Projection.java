@@ -3,6 +3,8 @@ package io.ringtail.search.inquiry;
 import io.ringtail.search.content.Content;
 import io.ringtail.search.content.JsonSlice;
 import io.ringtail.search.content.Selection;
+import io.ringtail.search.document.DocumentMapper;
+import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.NumberSpelling;
 import io.ringtail.search.match.HitLoader;
 import io.ringtail.search.match.HitOrder;
@@ -10,6 +12,7 @@ import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.IndexSettings;
 import io.ringtail.search.schema.SchemaField;
+import io.ringtail.search.text.Language;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +29,8 @@ final class Projection {
 
     private record OfKey(String name, String identifier) implements Column {}
 
+    private final MatchRequest request;
+    private final Excerpts excerpts;
     private final IndexDefinition definition;
     private final boolean returnsAllMatches;
     private final List<Column> columns = new ArrayList<>();
@@ -45,7 +50,10 @@ final class Projection {
             MatchRequest request,
             @Nullable Map<String, String> returned,
             boolean hasPayload,
-            boolean returnsAllMatches) {
+            boolean returnsAllMatches,
+            Excerpts excerpts) {
+        this.request = request;
+        this.excerpts = excerpts;
         definition = request.definition();
         this.returnsAllMatches = returnsAllMatches;
         payloadField = definition.identifier(IndexSettings.SpecialField.PAYLOAD_FIELD);
@@ -63,6 +71,10 @@ final class Projection {
         });
         if (hasPayload && payloadField != null) {
             identifiers.add(payloadField);
+        }
+        if (excerpts.isAsked()
+                && definition.identifier(IndexSettings.SpecialField.LANGUAGE_FIELD) instanceof String language) {
+            identifiers.add(language);
         }
         selection = hasAllFields ? new Selection(true, List.of()) : Selection.of(definition.isOnJson(), identifiers);
         if (definition.isOnJson()) {
@@ -98,7 +110,10 @@ final class Projection {
     }
 
     /** The names and values of a row. What the key lacks is left out. */
-    List<Content.Value> values(HitLoader.Loaded row) {
+    List<Content.Value> values(HitLoader.Loaded row, Allowance allowance) {
+        Language language = excerpts.isAsked()
+                ? new DocumentMapper(definition).language(row.content().byName())
+                : null;
         List<Content.Value> values = new ArrayList<>();
         Map<String, byte[]> stored =
                 columns.isEmpty() ? Map.of() : row.content().byName();
@@ -108,18 +123,31 @@ final class Projection {
                     double distance = row.distances()[index];
                     add(values, name, Double.isNaN(distance) ? null : NumberSpelling.format(distance));
                 }
-                case OfKey(String name, String identifier) -> add(values, name, shown(stored.get(identifier)));
+                case OfKey(String name, String identifier) -> {
+                    byte[] value = shown(stored.get(identifier));
+                    add(
+                            values,
+                            name,
+                            value == null || language == null
+                                    ? value
+                                    : excerpts.shown(request, identifier, value, language, allowance));
+                }
             }
         }
         if (hasAllFields) {
             byte[] hidden = payloadField == null ? null : payloadField.getBytes(StandardCharsets.UTF_8);
             for (Content.Value field : row.content().values()) {
                 if (!Arrays.equals(field.name(), hidden)) {
-                    values.add(field);
+                    values.add(language == null ? field : excerpt(field, language, allowance));
                 }
             }
         }
         return values;
+    }
+
+    private Content.Value excerpt(Content.Value field, Language language, Allowance allowance) {
+        String identifier = new String(field.name(), StandardCharsets.UTF_8);
+        return new Content.Value(field.name(), excerpts.shown(request, identifier, field.bytes(), language, allowance));
     }
 
     byte @Nullable [] payload(HitLoader.Loaded row) {

@@ -2,7 +2,13 @@ package io.ringtail.search.inquiry;
 
 import io.ringtail.search.content.ContentSource;
 import io.ringtail.search.error.Allowance;
+import io.ringtail.search.index.IndexSnapshot;
+import io.ringtail.search.match.MatchRequest;
+import io.ringtail.search.match.Matches;
+import io.ringtail.search.match.Relevance;
+import java.io.IOException;
 import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,5 +17,25 @@ import org.jspecify.annotations.Nullable;
  * @param slots the hash slots whose documents count; null for all that the index has. Nobody changes the set, and the
  *     same sets come again and again
  * @param indexedShare below 1 during the first indexing
+ * @param completeFields so many fields at the start of the schema are in all documents
+ * @param statistics the sums of {@link Inquiry#statistics} over all slots; empty to go by this node's index
+ * @param batchStart null if a cursor gets all its rows at once. Empty for its first batch
  */
-public record Scope(@Nullable BitSet slots, ContentSource contents, Allowance allowance, double indexedShare) {}
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Scope(
+        @Nullable BitSet slots,
+        ContentSource contents,
+        Allowance allowance,
+        double indexedShare,
+        int completeFields,
+        List<Long> statistics,
+        byte @Nullable [] batchStart) {
+    public Scope(@Nullable BitSet slots, ContentSource contents, Allowance allowance, double indexedShare) {
+        this(slots, contents, allowance, indexedShare, Integer.MAX_VALUE, List.of(), null);
+    }
+
+    Matches matches(IndexSnapshot snapshot, MatchRequest request) throws IOException {
+        List<Long> sums = statistics.isEmpty() ? Relevance.count(request, snapshot, null, allowance) : statistics;
+        return new Matches(snapshot.searcher().getIndexReader(), snapshot.inSlots(slots), request, sums, allowance);
+    }
+}

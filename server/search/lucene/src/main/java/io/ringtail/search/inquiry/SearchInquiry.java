@@ -6,6 +6,7 @@ import io.ringtail.search.match.Hit;
 import io.ringtail.search.match.HitLoader;
 import io.ringtail.search.match.HitOrder;
 import io.ringtail.search.match.Matches;
+import io.ringtail.search.match.Relevance;
 import io.ringtail.search.query.ParsedQuery;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,18 +41,28 @@ final class SearchInquiry implements Inquiry {
     }
 
     @Override
+    public int fieldsNeeded() {
+        return request.matching().fieldsNeeded();
+    }
+
+    @Override
+    public List<Long> statistics(LocalIndex index, Scope scope) throws IOException {
+        return index.read(snapshot -> Relevance.count(request.matching(), snapshot, scope.slots(), scope.allowance()));
+    }
+
+    @Override
     public byte[] answer(LocalIndex index, Scope scope) throws IOException {
         return index.read(snapshot -> {
-            Matches matches = new Matches(
-                    snapshot.searcher(), snapshot.inSlots(scope.slots()), request.matching(), scope.allowance());
+            Matches matches = scope.matches(snapshot, request.matching());
             HitLoader loader = new HitLoader(
                     matches, request.matching(), request.projection().selection(), scope.contents(), scope.allowance());
-            return answer(matches, loader, new AnswerWriter(scope.allowance()));
+            return answer(matches, loader, scope.allowance());
         });
     }
 
     /** If rows are dropped because their keys have changed, the search is repeated with spare hits to fill the page. */
-    private byte[] answer(Matches matches, HitLoader loader, AnswerWriter out) throws IOException {
+    private byte[] answer(Matches matches, HitLoader loader, Allowance allowance) throws IOException {
+        AnswerWriter out = new AnswerWriter(allowance);
         int wanted = rowsWanted();
         for (long spare = 0; ; ) {
             int asked = (int) Math.min(Integer.MAX_VALUE, spare + (knn == null ? wanted : knn.count()));
@@ -63,7 +74,7 @@ final class SearchInquiry implements Inquiry {
                 if (row == null) {
                     dropped++;
                 } else {
-                    write(row, out);
+                    write(row, out, allowance);
                     written++;
                 }
             }
@@ -91,11 +102,11 @@ final class SearchInquiry implements Inquiry {
         return isNearestFirst ? Math.min(pageEnd, knn.count()) : knn.count();
     }
 
-    private void write(HitLoader.Loaded row, AnswerWriter out) {
+    private void write(HitLoader.Loaded row, AnswerWriter out, Allowance allowance) {
         Projection projection = request.projection();
         byte[] payload = request.has(SearchRequest.Part.PAYLOAD) ? projection.payload(row) : null;
         out.flag(true);
-        SearchRow.write(out, row.hit(), payload, projection.values(row));
+        SearchRow.write(out, row.hit(), payload, projection.values(row, allowance));
     }
 
     @Override

@@ -27,6 +27,7 @@ final class SearchParser {
     private final IndexDefinition definition;
     private final ClauseWords words;
     private final QueryOptions options;
+    private final Excerpts excerpts = new Excerpts();
     private final Set<SearchRequest.Part> parts = EnumSet.of(SearchRequest.Part.FIELDS);
 
     /** The field for each name in the reply, or null without RETURN. */
@@ -50,7 +51,7 @@ final class SearchParser {
     private SearchRequest request() {
         byte[] text = words.bytes("FT.SEARCH");
         while (words.hasNext()) {
-            if (!readOption() && !options.read(words)) {
+            if (!readOption() && !excerpts.read(words) && !options.read(words)) {
                 int position = words.index();
                 throw new SearchException(
                         "Unknown argument `" + words.name("FT.SEARCH") + "` at position " + position + " for <main>");
@@ -58,6 +59,9 @@ final class SearchParser {
         }
         ParsedQuery query = QueryParser.parse(text, options);
         HitOrder order = order(query);
+        if (excerpts.isAsked()) {
+            excerpts.check(definition, returned != null && !options.returnsAllMatches());
+        }
         if (returned != null && returned.isEmpty()) {
             parts.remove(SearchRequest.Part.FIELDS);
         }
@@ -68,7 +72,8 @@ final class SearchParser {
                 matching,
                 parts.contains(SearchRequest.Part.FIELDS) ? returned : Map.of(),
                 parts.contains(SearchRequest.Part.PAYLOAD),
-                options.returnsAllMatches());
+                options.returnsAllMatches(),
+                excerpts);
         return new SearchRequest(matching, projection, parts, offset, limit, options.timeoutMillis());
     }
 
@@ -92,7 +97,7 @@ final class SearchParser {
         } else if (words.takes("WITHSORTKEYS")) {
             parts.add(SearchRequest.Part.SORT_KEY);
         } else if (words.takes("PAYLOAD")) {
-            // Only one of Redis' scorers reads it.
+            // Only the scorer HAMMING would read it.
             words.bytes("PAYLOAD");
         } else {
             // The count is always exact, so these two change nothing.

@@ -31,6 +31,11 @@ record TagValuesInquiry(SchemaField field) implements Inquiry {
     private static final int TAG_BYTES = 80;
 
     @Override
+    public int fieldsNeeded() {
+        return field.index() + 1;
+    }
+
+    @Override
     public byte[] answer(LocalIndex index, Scope scope) throws IOException {
         return index.read(snapshot -> {
             AnswerWriter out = new AnswerWriter(scope.allowance());

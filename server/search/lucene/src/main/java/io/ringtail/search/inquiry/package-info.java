@@ -1,5 +1,5 @@
 /**
- * The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.TAGVALS and FT.INFO. Each is answered by one or more
+ * The commands that read an index, such as FT.SEARCH, FT.AGGREGATE and FT.SPELLCHECK. Each is answered by one or more
  * nodes, and the client's node combines the answers. It may use all other packages of this module, and the module
  * {@code protocol}. Read {@link Inquiry} first. Internal to Ringtail.
  */

@@ -9,9 +9,9 @@ import org.apache.lucene.util.BytesRef;
  * Compares terms with one word by their Levenshtein distance, with the table of Wagner and Fischer. Lucene's automata
  * end at a distance of two, and Redis has three. Confined to one thread.
  */
-final class EditDistance {
+public final class EditDistance {
     /** The term is within the distance. */
-    static final int NEAR = 0;
+    public static final int NEAR = 0;
 
     /** The term is not, but a longer one that begins with it may be. */
     static final int FAR = -1;
@@ -20,7 +20,7 @@ final class EditDistance {
     private final int distanceMax;
     private final int[] row;
 
-    EditDistance(TermPattern.Fuzzy pattern) {
+    public EditDistance(TermPattern.Fuzzy pattern) {
         byte[] bytes = pattern.word();
         IntStream.Builder characters = IntStream.builder();
         int offset = 0;
@@ -35,12 +35,12 @@ final class EditDistance {
     }
 
     /** The most steps that {@link #compare} takes. */
-    long work(BytesRef term) {
+    public long work(BytesRef term) {
         return (long) row.length * Math.min(term.length + 1, row.length + distanceMax);
     }
 
     /** {@link #NEAR}, {@link #FAR}, or the size of a prefix of the term that no near term has. */
-    int compare(BytesRef term) {
+    public int compare(BytesRef term) {
         Arrays.setAll(row, column -> column);
         int offset = term.offset;
         int to = term.offset + term.length;

@@ -3,6 +3,7 @@ package io.ringtail.search.match;
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.expression.Datum;
 import io.ringtail.search.query.ParsedQuery;
+import io.ringtail.search.query.Scoring;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -117,10 +118,11 @@ final class HitColumns {
     }
 
     private double score(int doc, float relevance) throws IOException {
-        return relevance
+        double score = relevance
                 * (scores.advanceExact(doc)
                         ? Double.longBitsToDouble(scores.longValue())
                         : request.definition().settings().score());
+        return request.query().scoring() == Scoring.BM25_TANH ? StrictMath.tanh(score / 4) : score;
     }
 
     private Datum sortValue(int doc, double score, double knnDistance) throws IOException {

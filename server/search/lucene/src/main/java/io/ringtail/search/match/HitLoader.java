@@ -3,6 +3,7 @@ package io.ringtail.search.match;
 import io.ringtail.search.content.Content;
 import io.ringtail.search.content.ContentSource;
 import io.ringtail.search.content.Selection;
+import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.document.DocumentMapper;
 import io.ringtail.search.document.UnfitValueException;
 import io.ringtail.search.error.Allowance;
@@ -11,7 +12,6 @@ import io.ringtail.search.heap.HeapIndex;
 import java.io.IOException;
 import java.util.List;
 import org.apache.lucene.index.IndexableField;
-import org.apache.lucene.search.IndexSearcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,8 +71,15 @@ public final class HitLoader {
         }
         DocumentMapper mapper = new DocumentMapper(request.definition());
         long fingerprint = mapper.fingerprint(content);
-        if (fingerprint == matches.fingerprint(hit)) {
+        if (fingerprint == matches.number(hit, DocumentLayout.FINGERPRINT)) {
             return new Loaded(hit, content, matches.distances(hit));
+        }
+        if (content.writtenHlc() != hit.writtenHlc()
+                && mapper.mayHaveLost(matches.number(hit, DocumentLayout.PRESENT), content)) {
+            content = contents.readAfterLoss(hit.id(), wantedAndIndexed);
+            if (content == null) {
+                return null;
+            }
         }
         try {
             List<IndexableField> fields = mapper.map(hit.id(), content, fingerprint);
@@ -86,9 +93,7 @@ public final class HitLoader {
     private @Nullable Loaded retest(Hit old, Content content, List<IndexableField> fields) throws IOException {
         HeapIndex alone = new HeapIndex();
         alone.add(fields);
-        IndexSearcher searcher = new IndexSearcher(alone.reader());
-        searcher.setQueryCache(null);
-        Matches changed = new Matches(searcher, null, request, new TimeOnly(allowance));
+        Matches changed = new Matches(alone.reader(), null, request, List.of(), new TimeOnly(allowance));
         List<Hit> hits = changed.first(1).hits();
         if (hits.isEmpty()) {
             return null;

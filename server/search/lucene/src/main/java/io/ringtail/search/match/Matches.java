@@ -1,21 +1,28 @@
 package io.ringtail.search.match;
 
 import io.ringtail.search.document.DocumentLayout;
-import io.ringtail.search.document.Fingerprint;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.vector.Neighbor;
+import io.ringtail.search.vector.VectorField;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.MultiBits;
+import org.apache.lucene.index.MultiTerms;
 import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.ReaderUtil;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.BooleanClause;
 import org.apache.lucene.search.BulkScorer;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
@@ -23,6 +30,9 @@ import org.apache.lucene.search.Query;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.Scorer;
 import org.apache.lucene.search.Weight;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.IOFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +43,9 @@ public final class Matches {
 
     /** Lucene scores so many documents at once. */
     private static final int WINDOW_DOCS_MIN = 4096;
+
+    /** If fewer than one in so many documents match, sorting their ids is cheaper than going over all ids. */
+    private static final int SPARSE_SHARE = 64;
 
     /**
      * The first hits.
@@ -55,15 +68,22 @@ public final class Matches {
     private final boolean needsRelevance;
     private final int windowDocs;
 
-    /** @param scope what the matches must match beside the query, if anything */
-    public Matches(IndexSearcher searcher, @Nullable Query scope, MatchRequest request, Allowance allowance)
+    /**
+     * @param scope what the matches must match beside the query, if anything
+     * @param statistics see {@link Relevance}
+     */
+    public Matches(
+            IndexReader reader, @Nullable Query scope, MatchRequest request, List<Long> statistics, Allowance allowance)
             throws IOException {
-        this.searcher = searcher;
+        this.reader = reader;
         this.request = request;
         this.allowance = allowance;
-        reader = searcher.getIndexReader();
+        Relevance relevance = new Relevance(request, statistics);
+        searcher = new IndexSearcher(reader);
+        searcher.setQueryCache(null);
+        searcher.setSimilarity(relevance);
         Criterion criterion = request.query().criterion();
-        QueryTranslator translator = new QueryTranslator(searcher, allowance);
+        QueryTranslator translator = new QueryTranslator(searcher, relevance, allowance);
         query = translator.translate(criterion, scope);
         matchesAll = scope == null && criterion == Criterion.Constant.EVERYTHING;
         needsRelevance = request.needsRelevance();
@@ -73,11 +93,11 @@ public final class Matches {
     /** The first hits in the order of the request. A KNN clause is not heeded. */
     public Page first(int count) throws IOException {
         if (count == 0) {
-            return new Page(matchesAll ? reader.numDocs() : scan(_ -> _ -> {}), List.of());
+            return new Page(matchesAll ? reader.numDocs() : scan(query, _ -> _ -> {}), List.of());
         }
         BestHits best = new BestHits(reader, request, count, allowance);
         long[] ranks = new long[MatchBatches.SIZE_MAX];
-        long total = scan(segment -> {
+        long total = scan(query, segment -> {
             HitColumns columns = new HitColumns(reader, segment, request);
             return batch -> {
                 columns.rank(batch, ranks);
@@ -89,8 +109,12 @@ public final class Matches {
 
     /** Hands over all hits in no particular order. A KNN clause is not heeded. */
     public void forEach(HitConsumer consumer) throws IOException {
+        forEach(query, consumer);
+    }
+
+    private void forEach(Query of, HitConsumer consumer) throws IOException {
         WorkMeter meter = new WorkMeter(allowance);
-        scan(segment -> {
+        scan(of, segment -> {
             HitColumns columns = new HitColumns(reader, segment, request);
             return batch -> {
                 for (int i = 0; i < batch.size(); i++) {
@@ -105,16 +129,85 @@ public final class Matches {
     /** The nearest hits by a KNN clause, the nearest first. They stay counted in the allowance. */
     public List<Hit> nearest(ParsedQuery.Knn knn, int count) throws IOException {
         ParsedQuery.Distance distance = knn.distance();
-        List<Neighbor> neighbors = new ArrayList<>(DocumentLayout.vectorsOf(distance.field())
-                .nearest(searcher, distance.center(), count, knn.efRuntime(), matchesAll ? null : query, allowance));
-        neighbors.sort(Comparator.comparingInt(Neighbor::doc));
-        Weight relevance = needsRelevance ? weight() : null;
+        VectorField vectors = DocumentLayout.vectorsOf(distance.field());
+        int asked = count == 0 ? 0 : Math.min(count, reader.numDocs()) + 1;
+        List<Hit> hits = hitsOf(vectors.nearest(
+                searcher, distance.center(), asked, knn.efRuntime(), matchesAll ? null : query, allowance));
+        hits.sort(Hit.NEAREST_FIRST);
+        if (hits.size() <= count
+                || hits.get(count).distance() > hits.get(count - 1).distance()) {
+            return hits.subList(0, Math.min(count, hits.size()));
+        }
+        // The last place is tied. The search has chosen by the numbers of the documents, which differ between replicas.
+        TreeSet<Hit> best = new TreeSet<>(Hit.NEAREST_FIRST);
+        best.addAll(hits.subList(0, count));
+        Query tied = vectors.within(
+                distance.center(), hits.getLast().distance(), vectors.options().epsilon(), allowance);
+        forEach(QueryTranslator.combine(query, BooleanClause.Occur.MUST, tied, BooleanClause.Occur.FILTER), hit -> {
+            double exact = HitColumns.distance(distance, reader, hit.doc());
+            if (best.add(new Hit(hit.doc(), hit.id(), hit.writtenHlc(), hit.score(), exact, hit.sortValue()))) {
+                best.pollLast();
+            }
+        });
+        return List.copyOf(best);
+    }
+
+    /** The first hits behind an id, in the order of their ids. No write changes that order. */
+    public Page behind(byte[] id, int count) throws IOException {
+        allowance.take(reader.maxDoc() / Byte.SIZE);
+        FixedBitSet found = new FixedBitSet(matchesAll ? 0 : reader.maxDoc());
+        long total = matchesAll
+                ? reader.numDocs()
+                : scan(query, segment -> batch -> {
+                    for (int i = 0; i < batch.size(); i++) {
+                        found.set(segment.docBase + batch.docs()[i]);
+                    }
+                });
+        TreeSet<Hit> first = new TreeSet<>(Comparator.comparing(Hit::id, Arrays::compareUnsigned));
+        if (total > reader.maxDoc() / SPARSE_SHARE) {
+            first.addAll(hitsOf(
+                    documentsBehind(new BytesRef(id), count, matchesAll ? MultiBits.getLiveDocs(reader) : found)));
+        } else {
+            forEach(hit -> {
+                if (Arrays.compareUnsigned(hit.id(), id) > 0 && first.add(hit)) {
+                    allowance.take(BestHits.heapBytes(hit)
+                            - (first.size() > count ? BestHits.heapBytes(first.removeLast()) : 0));
+                }
+            });
+        }
+        return new Page(total, List.copyOf(first));
+    }
+
+    private List<Neighbor> documentsBehind(BytesRef start, int count, @Nullable Bits accepted) throws IOException {
+        List<Neighbor> found = new ArrayList<>();
+        WorkMeter meter = new WorkMeter(allowance);
+        TermsEnum ids = MultiTerms.getTerms(reader, DocumentLayout.ID).iterator();
+        BytesRef id = switch (ids.seekCeil(start)) {
+            case END -> null;
+            case FOUND -> ids.next();
+            case NOT_FOUND -> ids.term();
+        };
+        for (PostingsEnum documents = null; id != null && found.size() < count; id = ids.next()) {
+            meter.spend(id.length);
+            documents = ids.postings(documents, PostingsEnum.NONE);
+            while (documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                if (accepted == null || accepted.get(documents.docID())) {
+                    found.add(new Neighbor(documents.docID(), Double.NaN));
+                }
+            }
+        }
+        return found;
+    }
+
+    private List<Hit> hitsOf(List<Neighbor> found) throws IOException {
+        List<Neighbor> neighbors =
+                found.stream().sorted(Comparator.comparingInt(Neighbor::doc)).toList();
+        Weight relevance = needsRelevance ? weight(query) : null;
         List<Hit> hits = new ArrayList<>(neighbors.size());
         while (hits.size() < neighbors.size()) {
             allowance.checkTime();
             addHitsOfSegment(neighbors.subList(hits.size(), neighbors.size()), relevance, hits);
         }
-        hits.sort(Hit.NEAREST_FIRST);
         return hits;
     }
 
@@ -129,11 +222,11 @@ public final class Matches {
         return distances;
     }
 
-    /** The fingerprint of the values from which the document of a hit was made. */
-    long fingerprint(Hit hit) throws IOException {
+    /** What the document of a hit has in a column of numbers, or -1. */
+    long number(Hit hit, String column) throws IOException {
         LeafReaderContext segment = segmentOf(hit.doc());
-        NumericDocValues fingerprints = DocValues.getNumeric(segment.reader(), DocumentLayout.FINGERPRINT);
-        return fingerprints.advanceExact(hit.doc() - segment.docBase) ? fingerprints.longValue() : Fingerprint.EMPTY;
+        NumericDocValues numbers = DocValues.getNumeric(segment.reader(), column);
+        return numbers.advanceExact(hit.doc() - segment.docBase) ? numbers.longValue() : -1;
     }
 
     /** Adds the hits for the neighbors at the start of a list that lie in one segment. */
@@ -159,13 +252,13 @@ public final class Matches {
         return reader.leaves().get(ReaderUtil.subIndex(doc, reader.leaves()));
     }
 
-    private Weight weight() throws IOException {
-        return searcher.createWeight(query, needsRelevance ? ScoreMode.COMPLETE : ScoreMode.COMPLETE_NO_SCORES, 1);
+    private Weight weight(Query of) throws IOException {
+        return searcher.createWeight(of, needsRelevance ? ScoreMode.COMPLETE : ScoreMode.COMPLETE_NO_SCORES, 1);
     }
 
     /** Returns the count of matches. */
-    private long scan(IOFunction<LeafReaderContext, MatchBatches.Sink> sinks) throws IOException {
-        Weight weight = weight();
+    private long scan(Query of, IOFunction<LeafReaderContext, MatchBatches.Sink> sinks) throws IOException {
+        Weight weight = weight(of);
         MatchBatches collector = new MatchBatches(needsRelevance);
         for (LeafReaderContext segment : reader.leaves()) {
             BulkScorer scorer = weight.bulkScorer(segment);

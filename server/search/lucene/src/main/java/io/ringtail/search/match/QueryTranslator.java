@@ -21,11 +21,13 @@ import org.apache.lucene.document.LatLonPoint;
 import org.apache.lucene.geo.GeoUtils;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
+import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.search.BooleanClause.Occur;
 import org.apache.lucene.search.BooleanQuery;
 import org.apache.lucene.search.BoostQuery;
 import org.apache.lucene.search.ConstantScoreQuery;
+import org.apache.lucene.search.DisjunctionMaxQuery;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.MatchAllDocsQuery;
 import org.apache.lucene.search.MatchNoDocsQuery;
@@ -37,7 +39,7 @@ import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns criteria into a Lucene query for one reader. Words score by BM25 times the weight of their field, and a pattern
+ * Turns criteria into a Lucene query for one reader. Words score by relevance times their field's weight, and a pattern
  * scores that weight. Other criteria only filter, unless they are alternatives or have a weight; then they score 1.
  *
  * <p>Confined to the thread that runs the request.
@@ -62,9 +64,11 @@ final class QueryTranslator {
     private final Allowance allowance;
     private final WorkMeter meter;
     private final TermExpander expander;
+    private final Relevance relevance;
     private int clauseCount;
 
-    QueryTranslator(IndexSearcher searcher, Allowance allowance) {
+    QueryTranslator(IndexSearcher searcher, Relevance relevance, Allowance allowance) {
+        this.relevance = relevance;
         this.searcher = searcher;
         this.allowance = allowance;
         meter = new WorkMeter(allowance);
@@ -91,7 +95,9 @@ final class QueryTranslator {
                 for (Criterion operand : or.operands()) {
                     alternatives.add(translate(operand, weight));
                 }
-                yield join(alternatives, Occur.SHOULD);
+                yield relevance.takesBestAlternative()
+                        ? new DisjunctionMaxQuery(alternatives, 0)
+                        : join(alternatives, Occur.SHOULD);
             }
             case Criterion.Not not ->
                 combine(
@@ -115,6 +121,7 @@ final class QueryTranslator {
                         searcher.rewrite(DocumentLayout.vectorsOf(field).within(center, radius, epsilon, allowance)),
                         weight);
             case Criterion.Missing missing -> leaf(new TermQuery(DocumentLayout.missingTerm(missing.field())), weight);
+            case Criterion.WrittenAfter(long hlc) -> leaf(writtenAfter(hlc), weight);
             case Criterion.Keys keys -> leaf(keys(keys.keys()), weight);
         };
     }
@@ -158,7 +165,8 @@ final class QueryTranslator {
             forms.forEach(synonyms::addTerm);
             countClause(forms.getFirst().bytes().length);
             alternatives.add(boosted(
-                    forms.size() == 1 ? new TermQuery(forms.getFirst()) : synonyms.build(), weight * weightOf(field)));
+                    forms.size() == 1 ? new TermQuery(forms.getFirst()) : synonyms.build(),
+                    weight * weightOf(field) * relevance.rarity(forms)));
         }
         return join(alternatives, Occur.SHOULD);
     }
@@ -167,7 +175,7 @@ final class QueryTranslator {
      * The word itself, the words that have its stem, and the stem as a word, since a word is not stored as its own
      * stem.
      */
-    private static List<Term> forms(Criterion.Word word, SchemaField field) {
+    static List<Term> forms(Criterion.Word word, SchemaField field) {
         String name = DocumentLayout.valuesOf(field);
         Term itself = new Term(name, DocumentLayout.term(word.word()));
         if (word.language() == null || field.has(SchemaField.Flag.NOSTEM)) {
@@ -204,6 +212,13 @@ final class QueryTranslator {
                 circle.center().latitude(),
                 circle.center().longitude(),
                 circle.radiusMeters() * EARTH_RADIUS_RATIO);
+    }
+
+    private static Query writtenAfter(long hlc) {
+        return new CheckedQuery(MatchAllDocsQuery.INSTANCE, segment -> {
+            NumericDocValues written = DocValues.getNumeric(segment, DocumentLayout.WRITTEN);
+            return doc -> written.advanceExact(doc) && Long.compareUnsigned(written.longValue(), hlc) > 0;
+        });
     }
 
     /** An id begins with a token that only the server can compute, so keys are compared and not looked up. */
@@ -281,7 +296,7 @@ final class QueryTranslator {
         return weight == 1 ? query : new BoostQuery(query, (float) (weight + 0.0));
     }
 
-    private static Query combine(Query first, Occur ofFirst, Query second, Occur ofSecond) {
+    static Query combine(Query first, Occur ofFirst, Query second, Occur ofSecond) {
         return new BooleanQuery.Builder()
                 .add(first, ofFirst)
                 .add(second, ofSecond)

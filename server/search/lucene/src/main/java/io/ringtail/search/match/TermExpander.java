@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the terms of a field that fit a pattern. Redis silently drops all but the first 200. Here a query gets all its
  * terms, or an error. Confined to the thread that runs the request.
  */
-final class TermExpander {
+public final class TermExpander {
     /** Of all patterns of one query together. */
     static final int TERMS_MAX = 100_000;
 
@@ -35,13 +35,13 @@ final class TermExpander {
     private final WorkMeter meter;
     private int termCount;
 
-    TermExpander(IndexReader reader, Allowance allowance, WorkMeter meter) {
+    public TermExpander(IndexReader reader, Allowance allowance, WorkMeter meter) {
         this.reader = reader;
         this.allowance = allowance;
         this.meter = meter;
     }
 
-    SortedSet<BytesRef> expand(SchemaField field, TermPattern pattern) throws IOException {
+    public SortedSet<BytesRef> expand(SchemaField field, TermPattern pattern) throws IOException {
         SortedSet<BytesRef> found = new TreeSet<>();
         BytesRef first = field.type() instanceof SchemaField.Text ? DocumentLayout.firstWordTerm() : new BytesRef();
         for (LeafReaderContext segment : reader.leaves()) {

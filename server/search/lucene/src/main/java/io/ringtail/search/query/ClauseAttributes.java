@@ -19,7 +19,7 @@ final class ClauseAttributes {
     enum Clause {
         PLAIN("WEIGHT", "SLOP", "INORDER", "PHONETIC"),
         VECTOR_RANGE("WEIGHT", "YIELD_DISTANCE_AS", "EPSILON"),
-        KNN("YIELD_DISTANCE_AS", "EF_RUNTIME", "HYBRID_POLICY", "BATCH_SIZE", "SHARD_K_RATIO");
+        KNN("YIELD_DISTANCE_AS", "EF_RUNTIME", "SEARCH_WINDOW_SIZE", "HYBRID_POLICY", "BATCH_SIZE", "SHARD_K_RATIO");
 
         @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
         private final Set<String> attributes;
@@ -80,7 +80,7 @@ final class ClauseAttributes {
             }
             case "YIELD_DISTANCE_AS" -> distanceName = text.nameOrParameter();
             case "EPSILON" -> epsilon = numberWithin(name, Double.MIN_VALUE, Double.MAX_VALUE);
-            case "EF_RUNTIME" -> efRuntime = (int) numberWithin(name, 1, Integer.MAX_VALUE);
+            case "EF_RUNTIME", "SEARCH_WINDOW_SIZE" -> efRuntime = (int) numberWithin(name, 1, Integer.MAX_VALUE);
             // The rest are hints for Redis' ways to filter and to gather, and have no effect.
             case "HYBRID_POLICY" -> text.nameOrParameter();
             default -> text.number();

@@ -4,8 +4,12 @@ import io.ringtail.search.schema.Coordinates;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.Language;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a document must have to match a query, or a part of one. Immutable; nobody changes the arrays. */
@@ -43,6 +47,9 @@ public sealed interface Criterion {
 
     record Keys(Set<ByteBuffer> keys) implements Criterion {}
 
+    /** The keys that were last written after a time. */
+    record WrittenAfter(long hlc) implements Criterion {}
+
     /** @param proximity what the positions of the operands' words must fulfil, if anything */
     record And(List<Criterion> operands, @Nullable Proximity proximity) implements Criterion {}
 
@@ -62,8 +69,46 @@ public sealed interface Criterion {
             case Expansion expansion -> expansion.fields().stream().anyMatch(Criterion::isText);
             case And and -> and.operands().stream().anyMatch(Criterion::ranks);
             case Or or -> or.operands().stream().anyMatch(Criterion::ranks);
-            case Constant _, Tags _, Range _, Circle _, VectorRange _, Missing _, Keys _, Not _ -> false;
+            case Constant _, Tags _, Range _, Circle _, VectorRange _, Missing _, Keys _, WrittenAfter _, Not _ ->
+                false;
         };
+    }
+
+    default List<Criterion> operands() {
+        return switch (this) {
+            case Not not -> List.of(not.operand());
+            case Preferred preferred -> List.of(preferred.operand());
+            case Weighted weighted -> List.of(weighted.operand());
+            default -> List.of();
+        };
+    }
+
+    /** The criteria without operands, from left to right. Those under a negation come only if asked for. */
+    default List<Criterion> leaves(boolean withNegated) {
+        List<Criterion> leaves = new ArrayList<>();
+        Deque<Criterion> left = new ArrayDeque<>(List.of(this));
+        while (!left.isEmpty()) {
+            Criterion next = left.pop();
+            if (next.operands().isEmpty()) {
+                leaves.add(next);
+            } else if (withNegated || !(next instanceof Not)) {
+                next.operands().reversed().forEach(left::push);
+            }
+        }
+        return leaves;
+    }
+
+    default Stream<SchemaField> fieldsRead() {
+        return leaves(true).stream().flatMap(leaf -> switch (leaf) {
+            case Word word -> word.fields().stream();
+            case Expansion expansion -> expansion.fields().stream();
+            case Tags tags -> Stream.of(tags.field());
+            case Range range -> Stream.of(range.field());
+            case Circle circle -> Stream.of(circle.field());
+            case VectorRange range -> Stream.of(range.field());
+            case Missing missing -> Stream.of(missing.field());
+            default -> Stream.empty();
+        });
     }
 
     private static boolean isText(SchemaField field) {

@@ -2,6 +2,7 @@ package io.ringtail.search.query;
 
 import io.ringtail.search.schema.SchemaField;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param knn if it is there, only so many of the criterion's matches count, the nearest ones
  * @param distances what each match yields beside its fields. The distance of the KNN clause is the first
  */
-public record ParsedQuery(Criterion criterion, @Nullable Knn knn, List<Distance> distances) {
+public record ParsedQuery(Criterion criterion, @Nullable Knn knn, List<Distance> distances, Scoring scoring) {
     /**
      * A distance with the name under which it is returned.
      *
@@ -29,5 +30,13 @@ public record ParsedQuery(Criterion criterion, @Nullable Knn knn, List<Distance>
             }
         }
         return -1;
+    }
+
+    /** So many fields at the start of the schema suffice for the query. */
+    public int fieldsNeeded() {
+        return Stream.concat(criterion.fieldsRead(), distances.stream().map(Distance::field))
+                .mapToInt(field -> field.index() + 1)
+                .max()
+                .orElse(0);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record Proximity(int slop, Order order) {
     public static final int ANY_SLOP = Integer.MAX_VALUE;
 
-    static final Proximity PHRASE = new Proximity(0, Order.INCREASING);
+    public static final Proximity PHRASE = new Proximity(0, Order.INCREASING);
 
     public enum Order {
         /** The positions must only not all be the same. */

@@ -26,29 +26,18 @@ public final class QueryOptions {
     private static final int KEYS_MAX = 1_000_000;
     private static final int FILTERS_MAX = 1024;
 
-    /** Matches are ranked by BM25 whichever of these is named. */
-    private static final Set<String> SCORERS = Set.of(
-            "TFIDF",
-            "TFIDF.DOCNORM",
-            "BM25",
-            "BM25STD",
-            "BM25STD.NORM",
-            "BM25STD.TANH",
-            "DISMAX",
-            "DOCSCORE",
-            "HAMMING");
-
-    private static final List<String> UNSUPPORTED = List.of("HIGHLIGHT", "SUMMARIZE", "EXPLAINSCORE", "EXPANDER");
-
     private final IndexDefinition definition;
     private final Map<String, byte[]> parameters = new HashMap<>();
     private final List<Criterion> filters = new ArrayList<>();
     private List<SchemaField> textFields;
     private Language language;
     private int dialect = 1;
+    private Scoring scoring = Scoring.BM25;
+    private boolean stems = true;
+    private boolean usesSynonyms = true;
     private int slop = Proximity.ANY_SLOP;
     private boolean isInOrder;
-    private boolean isVerbatim;
+
     private boolean keepsStopWords;
     private long timeoutMillis = -1;
 
@@ -67,10 +56,7 @@ public final class QueryOptions {
         } else if (words.takes("TIMEOUT")) {
             timeoutMillis = words.count("TIMEOUT");
         } else if (words.takes("SCORER")) {
-            String scorer = words.keyword("SCORER");
-            if (!SCORERS.contains(scorer)) {
-                throw new SearchException("No such scorer " + scorer);
-            }
+            scoring = Scoring.parse(words.keyword("SCORER"));
         } else if (words.takes("FORMAT")) {
             String format = words.keyword("FORMAT");
             if (!format.equals("STRING")) {
@@ -84,7 +70,15 @@ public final class QueryOptions {
 
     private boolean readTextOption(ClauseWords words) {
         if (words.takes("VERBATIM")) {
-            isVerbatim = true;
+            stems = false;
+            usesSynonyms = false;
+        } else if (words.takes("EXPANDER")) {
+            switch (words.keyword("EXPANDER")) {
+                case "SYNONYM" -> stems = false;
+                case "SBSTEM" -> usesSynonyms = false;
+                case "DEFAULT" -> {}
+                case String other -> throw SearchException.unsupported("EXPANDER " + other);
+            }
         } else if (words.takes("NOSTOPWORDS")) {
             keepsStopWords = true;
         } else if (words.takes("LANGUAGE")) {
@@ -99,12 +93,9 @@ public final class QueryOptions {
             textFields = definition.textFields().stream()
                     .filter(field -> names.isEmpty() || names.contains(field.name()))
                     .toList();
+        } else if (words.takes("EXPLAINSCORE")) {
+            throw SearchException.unsupported("EXPLAINSCORE");
         } else {
-            for (String option : UNSUPPORTED) {
-                if (words.takes(option)) {
-                    throw SearchException.unsupported(option);
-                }
-            }
             return false;
         }
         return true;
@@ -190,7 +181,20 @@ public final class QueryOptions {
     /** Null if words are not stemmed. */
     @Nullable
     Language stemmingLanguage() {
-        return isVerbatim ? null : language;
+        return stems ? language : null;
+    }
+
+    Language language() {
+        return language;
+    }
+
+    Scoring scoring() {
+        return scoring;
+    }
+
+    /** See {@code Synonyms.of}. */
+    Map<String, Long> synonymsOf(byte[] word) {
+        return usesSynonyms ? definition.synonyms().of(word) : Map.of();
     }
 
     StopWords stopWords() {

@@ -65,7 +65,7 @@ public final class QueryParser {
                             .toList(),
                     null);
         }
-        return new ParsedQuery(criterion, knn, clauses.distances());
+        return new ParsedQuery(criterion, knn, clauses.distances(), options.scoring());
     }
 
     private @Nullable Criterion expression(List<SchemaField> fields) {
@@ -158,7 +158,7 @@ public final class QueryParser {
 
     private @Nullable Criterion words(List<SchemaField> fields) {
         Criterion parsed = words.parse(fields);
-        countOperands(parsed instanceof Criterion.And phrase ? phrase.operands().size() : 1);
+        countOperands(parsed == null ? 1 : parsed.leaves(true).size());
         return parsed;
     }
 

@@ -27,6 +27,15 @@ public sealed interface TermPattern {
             }
         }
 
+        /** With a star or a question mark for each wildcard. */
+        public byte[] text() {
+            byte[] text = new byte[elements.length];
+            for (int i = 0; i < text.length; i++) {
+                text[i] = (byte) (elements[i] == ANY_TEXT ? '*' : elements[i] == ANY_CHARACTER ? '?' : elements[i]);
+            }
+            return text;
+        }
+
         /** The bytes that all matches begin with. */
         public byte[] prefix() {
             byte[] prefix = new byte[prefixSize(elements)];

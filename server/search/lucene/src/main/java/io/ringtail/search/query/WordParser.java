@@ -2,8 +2,10 @@ package io.ringtail.search.query;
 
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.SchemaField;
+import io.ringtail.search.text.Language;
 import io.ringtail.search.text.LowerCase;
 import io.ringtail.search.text.WordSplitter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +46,42 @@ record WordParser(QueryText text, QueryOptions options) {
         boolean hasLeadingStar = text.takesAtOnce('*');
         byte[] word = term();
         boolean hasTrailingStar = text.takesAtOnce('*');
-        if (hasLeadingStar || hasTrailingStar) {
+        if ((hasLeadingStar || hasTrailingStar) && !isChinese(word)) {
             return Patterns.affix(fields, hasLeadingStar, word, hasTrailingStar);
         }
         if (word.length == 0) {
             return empty(fields);
         }
-        return options.stopWords().contains(word) ? null : new Criterion.Word(fields, word, options.stemmingLanguage());
+        if (options.stopWords().contains(word)) {
+            return null;
+        }
+        Criterion itself = plain(fields, word, options.stemmingLanguage());
+        if (itself == null) {
+            return null;
+        }
+        List<Criterion> forms = new ArrayList<>(List.of(itself));
+        options.synonymsOf(word).forEach((synonym, sinceHlc) -> {
+            if (plain(fields, synonym.getBytes(StandardCharsets.ISO_8859_1), null) instanceof Criterion form) {
+                forms.add(
+                        sinceHlc == 0
+                                ? form
+                                : new Criterion.And(List.of(form, new Criterion.WrittenAfter(sinceHlc)), null));
+            }
+        });
+        return forms.size() == 1 ? itself : new Criterion.Or(forms);
+    }
+
+    private @Nullable Criterion plain(List<SchemaField> fields, byte[] word, @Nullable Language language) {
+        return isChinese(word) ? sequence(fields, word) : new Criterion.Word(fields, word, language);
+    }
+
+    /** Whether a term falls apart into ideographs. Such a phrase matches within any text, and needs no stars. */
+    private boolean isChinese(byte[] word) {
+        return options.language() == Language.CHINESE
+                && new String(word, StandardCharsets.UTF_8)
+                        .codePoints()
+                        .anyMatch(each ->
+                                Character.isIdeographic(each) || (each >= 0x800 && !Character.isLetterOrDigit(each)));
     }
 
     /** Throws unless one of the fields indexes empty values. */
@@ -92,14 +123,21 @@ record WordParser(QueryText text, QueryOptions options) {
         if (quoted.length == 0) {
             return empty(fields);
         }
+        if (options.isFirstDialect()
+                && new WordSplitter(quoted, options.language()).next() instanceof byte[] first
+                && options.stopWords().contains(first)) {
+            // Redis refuses this, and Redis OM tells its users about stop words when it sees the error.
+            throw text.syntaxErrorAt(start);
+        }
+        return sequence(fields, quoted);
+    }
+
+    private @Nullable Criterion sequence(List<SchemaField> fields, byte[] phrase) {
         List<Criterion> words = new ArrayList<>();
-        WordSplitter splitter = new WordSplitter(quoted);
+        WordSplitter splitter = new WordSplitter(phrase, options.language());
         for (byte[] word = splitter.next(); word != null; word = splitter.next()) {
             if (!options.stopWords().contains(word)) {
                 words.add(new Criterion.Word(fields, word, null));
-            } else if (words.isEmpty() && options.isFirstDialect()) {
-                // Redis refuses this, and Redis OM tells its users about stop words when it sees the error.
-                throw text.syntaxErrorAt(start);
             }
             if (words.size() > PHRASE_WORDS_MAX) {
                 throw new SearchException("A phrase may have at most " + PHRASE_WORDS_MAX + " words");

@@ -55,7 +55,7 @@ final class FieldParser {
             case "TAG" -> tag(words, flags, isOnJson);
             case "NUMERIC" -> withFlags(new SchemaField.Numeric(), words, NUMBER_FLAGS, flags);
             case "GEO" -> withFlags(new SchemaField.Geo(), words, NUMBER_FLAGS, flags);
-            case "VECTOR" -> withFlags(new SchemaField.Vector(VectorParser.parse(words)), words, VECTOR_FLAGS, flags);
+            case "VECTOR" -> withFlags(VectorParser.parse(words), words, VECTOR_FLAGS, flags);
             case "GEOSHAPE" -> throw SearchException.unsupported("GEOSHAPE");
             default -> throw new SearchException("Invalid field type for field `" + name + "`");
         };

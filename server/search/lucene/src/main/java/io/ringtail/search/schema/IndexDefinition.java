@@ -3,7 +3,9 @@ package io.ringtail.search.schema;
 import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.content.Selection;
 import io.ringtail.search.error.SearchException;
+import io.ringtail.search.text.Language;
 import io.ringtail.search.text.StopWords;
+import io.ringtail.search.text.Synonyms;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -32,8 +34,10 @@ public final class IndexDefinition {
     private final List<SchemaField> textFields;
     private final Map<String, SchemaField> fieldsByName = new HashMap<>();
     private final Selection indexed;
+    private final Synonyms synonyms;
 
-    private IndexDefinition(String name, List<byte[]> words) {
+    private IndexDefinition(String name, List<byte[]> words, Synonyms synonyms) {
+        this.synonyms = synonyms;
         this.name = name;
         this.words = words;
         ClauseWords rest = new ClauseWords(words);
@@ -57,18 +61,20 @@ public final class IndexDefinition {
         if (words.stream().mapToLong(word -> word.length + 1L).sum() > BYTES_MAX) {
             throw new SearchException("The definition of an index may have at most " + BYTES_MAX + " bytes");
         }
-        return new IndexDefinition(name, List.copyOf(words));
+        return new IndexDefinition(name, List.copyOf(words), new Synonyms(List.of()));
     }
 
     /**
-     * The definition with more fields. It never skips the initial scan, because its index is built anew. Throws a
+     * The definition with more fields. It never skips the initial scan, because all keys are read again. Throws a
      * SearchException if the words are malformed.
      *
      * @param words of FT.ALTER behind the name of the index
      */
     public IndexDefinition altered(List<byte[]> words) {
         ClauseWords rest = new ClauseWords(words);
-        rest.takes("SKIPINITIALSCAN");
+        if (rest.takes("SKIPINITIALSCAN")) {
+            throw SearchException.unsupported("SKIPINITIALSCAN in FT.ALTER");
+        }
         if (!rest.takes("SCHEMA")) {
             throw new SearchException("ALTER must be followed by SCHEMA");
         }
@@ -77,11 +83,9 @@ public final class IndexDefinition {
         }
         List<byte[]> added = rest.rest();
         List<SchemaField> addedFields = FieldParser.parse(new ClauseWords(added), isOnJson());
-        Stream<byte[]> kept = IntStream.range(0, this.words.size())
-                .filter(index -> !skipWords.get(index))
-                .mapToObj(this.words::get);
-        IndexDefinition altered =
-                parse(name, Stream.concat(kept, added.stream()).toList());
+
+        IndexDefinition altered = parse(
+                name, Stream.concat(wordsWithoutSkip().stream(), added.stream()).toList());
         String firstAdded = addedFields.getFirst().identifier();
         if (altered.fields.size() != fields.size() + addedFields.size()
                 || !altered.fields.get(fields.size()).identifier().equals(firstAdded)) {
@@ -93,6 +97,30 @@ public final class IndexDefinition {
     /** Words that {@link #parse} turns into an equal definition. They are stored, so later versions must read them. */
     public List<byte[]> words() {
         return words;
+    }
+
+    /** The words without SKIPINITIALSCAN. */
+    public List<byte[]> wordsWithoutSkip() {
+        return IntStream.range(0, words.size())
+                .filter(index -> !skipWords.get(index))
+                .mapToObj(words::get)
+                .toList();
+    }
+
+    public IndexDefinition with(Synonyms others) {
+        return new IndexDefinition(name, words, others);
+    }
+
+    /** They change queries, and no document. */
+    public Synonyms synonyms() {
+        return synonyms;
+    }
+
+    /** Whether the words have an option that nodes of protocol 13 cannot parse. */
+    public boolean isExtended() {
+        return settings.language() == Language.CHINESE
+                || fields.stream()
+                        .anyMatch(field -> field.type() instanceof SchemaField.Vector vector && vector.isVamana());
     }
 
     public String name() {

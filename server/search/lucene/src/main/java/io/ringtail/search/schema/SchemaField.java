@@ -36,7 +36,8 @@ public record SchemaField(int index, String identifier, String name, Type type, 
 
     public record Geo() implements Type {}
 
-    public record Vector(VectorOptions options) implements Type {}
+    /** @param isVamana whether the schema says SVS-VAMANA. An HNSW graph serves such a field too */
+    public record Vector(VectorOptions options, boolean isVamana) implements Type {}
 
     /** The options without a value, by their words and in the order of FT.INFO. */
     public enum Flag {

@@ -5,11 +5,14 @@ import io.ringtail.search.error.SearchException;
 import io.ringtail.search.vector.DistanceMetric;
 import io.ringtail.search.vector.ElementType;
 import io.ringtail.search.vector.VectorOptions;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the algorithm and the attributes of a vector field. Confined to the thread that parses. */
 final class VectorParser {
     private static final int ATTRIBUTE_WORDS_MAX = 64;
+    private static final Set<String> COMPRESSIONS =
+            Set.of("LVQ4", "LVQ8", "LVQ4X4", "LVQ4X8", "LEANVEC4X8", "LEANVEC8X8");
 
     private final VectorOptions.Algorithm algorithm;
     private @Nullable ElementType type;
@@ -25,17 +28,40 @@ final class VectorParser {
     }
 
     /** Takes the words behind VECTOR. */
-    static VectorOptions parse(ClauseWords words) {
-        if (words.takes("SVS-VAMANA")) {
-            throw SearchException.unsupported("SVS-VAMANA");
-        }
-        VectorParser parser =
-                new VectorParser(choice(words, "vector similarity algorithm", VectorOptions.Algorithm.values()));
+    static SchemaField.Vector parse(ClauseWords words) {
+        boolean isVamana = words.takes("SVS-VAMANA");
+        VectorParser parser = new VectorParser(
+                isVamana
+                        ? VectorOptions.Algorithm.HNSW
+                        : choice(words, "vector similarity algorithm", VectorOptions.Algorithm.values()));
         ClauseWords attributes = words.counted("vector similarity number of parameters", ATTRIBUTE_WORDS_MAX);
         while (attributes.hasNext()) {
-            parser.readAttribute(attributes);
+            if (!isVamana || !parser.readVamanaAttribute(attributes)) {
+                parser.readAttribute(attributes);
+            }
         }
-        return parser.options();
+        return new SchemaField.Vector(parser.options(), isVamana);
+    }
+
+    /** Compression trades precision for memory. Vectors lie on disk here, and keep their precision. */
+    private boolean readVamanaAttribute(ClauseWords words) {
+        String clause = "vector similarity SVS-VAMANA index";
+        if (words.takes("GRAPH_MAX_DEGREE")) {
+            m = Math.ceilDiv(words.count(clause), 2);
+        } else if (words.takes("CONSTRUCTION_WINDOW_SIZE")) {
+            efConstruction = words.count(clause);
+        } else if (words.takes("SEARCH_WINDOW_SIZE")) {
+            efRuntime = words.count(clause);
+        } else if (words.takes("TRAINING_THRESHOLD") || words.takes("REDUCE")) {
+            words.count(clause);
+        } else if (words.takes("COMPRESSION")) {
+            if (!COMPRESSIONS.contains(words.keyword(clause))) {
+                throw ClauseWords.badArguments(clause, "Unknown COMPRESSION");
+            }
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private void readAttribute(ClauseWords words) {

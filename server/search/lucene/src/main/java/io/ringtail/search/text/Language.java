@@ -3,12 +3,13 @@ package io.ringtail.search.text;
 import io.ringtail.search.error.SearchException;
 import org.jspecify.annotations.Nullable;
 
-/** The languages for which Redis and Lucene both have a Snowball stemmer. Loads no class of Lucene. */
+/** The languages for which Redis and Lucene both have a Snowball stemmer, and Chinese. Loads no class of Lucene. */
 public enum Language {
     ARABIC,
     ARMENIAN,
     BASQUE,
     CATALAN,
+    CHINESE,
     DANISH,
     DUTCH,
     ENGLISH,
@@ -48,9 +49,7 @@ public enum Language {
     public static Language parse(String name, String unknownReply) {
         Language language = find(name);
         if (language == null) {
-            throw name.equalsIgnoreCase("chinese")
-                    ? SearchException.unsupported("LANGUAGE chinese")
-                    : new SearchException(unknownReply);
+            throw new SearchException(unknownReply);
         }
         return language;
     }

@@ -1,5 +1,6 @@
 package io.ringtail.search.text;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -7,14 +8,22 @@ import org.jspecify.annotations.Nullable;
  * Splits a text into words in lower case. White space, control characters and all ASCII punctuation but the underscore
  * separate words. A backslash makes the next byte a part of the word. No word contains a zero byte.
  *
+ * <p>Chinese has no blanks. There each ideograph is a word, and a query asks for its ideographs as a phrase.
+ *
  * <p>Confined to one thread.
  */
 public final class WordSplitter {
     private final byte[] text;
+    private final boolean isChinese;
     private int offset;
+    private int start;
 
-    public WordSplitter(byte[] text) {
+    /** Where the run of word bytes ends in which the offset lies. */
+    private int runEnd;
+
+    public WordSplitter(byte[] text, Language language) {
         this.text = text;
+        isChinese = language == Language.CHINESE;
     }
 
     /** All bytes beyond ASCII are parts of words, so a character of UTF-8 is never split. */
@@ -59,14 +68,49 @@ public final class WordSplitter {
 
     /** The next word, or null at the end of the text. */
     public byte @Nullable [] next() {
-        for (; offset < text.length; offset++) {
-            int end = endOfWord(text, offset);
-            if (end > offset) {
-                byte[] word = unescape(text, offset, end);
-                offset = end;
-                return LowerCase.of(word);
+        while (offset < text.length) {
+            start = offset;
+            runEnd = start < runEnd ? runEnd : endOfWord(text, start);
+            offset = isChinese ? endBeforeWide() : runEnd;
+            if (offset > start) {
+                return LowerCase.of(unescape(text, start, offset));
+            }
+            int wide = wideAt(start);
+            offset += wide == 0 ? 1 : Character.isBmpCodePoint(wide) ? 3 : 4;
+            if (Character.isIdeographic(wide)) {
+                return Arrays.copyOfRange(text, start, offset);
             }
         }
         return null;
+    }
+
+    /** The offset of the last word. */
+    public int start() {
+        return start;
+    }
+
+    /** The offset behind the last word. */
+    public int end() {
+        return offset;
+    }
+
+    private int endBeforeWide() {
+        int end = start;
+        while (end < runEnd && wideAt(end) == 0) {
+            end++;
+        }
+        return end;
+    }
+
+    /** The ideograph or the punctuation of three or four bytes at an offset, or else 0. */
+    private int wideAt(int at) {
+        if ((text[at] & 0xE0) != 0xE0) {
+            return 0;
+        }
+        int character = new String(text, at, Math.min(4, text.length - at), StandardCharsets.UTF_8).codePointAt(0);
+        boolean isMalformed = character == 0xFFFD;
+        return !isMalformed && (Character.isIdeographic(character) || !Character.isLetterOrDigit(character))
+                ? character
+                : 0;
     }
 }

@@ -48,7 +48,7 @@ public final class WordStemmer {
             case CATALAN -> new CatalanStemmer();
             case DANISH -> new DanishStemmer();
             case DUTCH -> new DutchStemmer();
-            case ENGLISH -> new EnglishStemmer();
+            case ENGLISH, CHINESE -> new EnglishStemmer();
             case FINNISH -> new FinnishStemmer();
             case FRENCH -> new FrenchStemmer();
             case GERMAN -> new GermanStemmer();

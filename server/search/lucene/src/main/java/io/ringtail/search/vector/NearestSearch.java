@@ -2,11 +2,15 @@ package io.ringtail.search.vector;
 
 import io.ringtail.search.error.Allowance;
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.lucene.index.KnnVectorValues;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.search.ConjunctionUtils;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.Scorer;
@@ -35,8 +39,15 @@ final class NearestSearch {
      */
     private final NeighborQueue nearest;
 
+    /** The same by the vectors behind the first of each document. */
+    private final NeighborQueue nearestByFurther;
+
+    private final int k;
+
     NearestSearch(int k, int beamWidth, @Nullable Weight filter, Allowance allowance) {
         allowance.take((long) k * NEIGHBOR_BYTES);
+        this.k = k;
+        nearestByFurther = new NeighborQueue(k, /* maxHeap= */ false);
         this.beamWidth = beamWidth;
         this.filter = filter;
         this.allowance = allowance;
@@ -67,6 +78,23 @@ final class NearestSearch {
             compareAll(segment, search, new BitSetIterator(accepted, acceptedCount));
         }
         allowance.take(-bytes);
+    }
+
+    void gatherFurther(LeafReaderContext segment, FurtherVectors further, DocIdSetIterator documents)
+            throws IOException {
+        Scorer matches = filter == null ? null : filter.scorer(segment);
+        if (filter != null && matches == null) {
+            return;
+        }
+        DocIdSetIterator accepted = matches == null
+                ? documents
+                : ConjunctionUtils.intersectIterators(List.of(documents, matches.iterator()));
+        Bits live = segment.reader().getLiveDocs();
+        for (int doc = accepted.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = accepted.nextDoc()) {
+            if (live == null || live.get(doc)) {
+                nearestByFurther.insertWithOverflow(segment.docBase + doc, -further.distance(doc));
+            }
+        }
     }
 
     /** Returns false if it has gathered nothing, because comparing all accepted vectors is the better way. */
@@ -101,11 +129,16 @@ final class NearestSearch {
 
     /** Ends the search, and returns what it has gathered, the nearest first. */
     List<Neighbor> finish() {
-        Neighbor[] neighbors = new Neighbor[nearest.size()];
-        for (int i = neighbors.length - 1; i >= 0; i--) {
-            float distance = -nearest.topScore();
-            neighbors[i] = new Neighbor(nearest.pop(), distance);
+        List<Neighbor> neighbors = new ArrayList<>();
+        for (NeighborQueue queue : List.of(nearest, nearestByFurther)) {
+            while (queue.size() > 0) {
+                float distance = -queue.topScore();
+                neighbors.add(new Neighbor(queue.pop(), distance));
+            }
         }
-        return Arrays.asList(neighbors);
+        neighbors.sort(Comparator.comparingDouble(Neighbor::distance).thenComparingInt(Neighbor::doc));
+        Set<Integer> seen = new HashSet<>();
+        neighbors.removeIf(neighbor -> seen.size() == k || !seen.add(neighbor.doc()));
+        return neighbors;
     }
 }

@@ -18,8 +18,8 @@ import org.apache.lucene.search.Weight;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A vector field of a Lucene index: what a document holds for it, and the searches on it. A document has at most one
- * vector in a field. All vectors must come from the decoding in {@link VectorOptions}. Every method computes the same
+ * A vector field of a Lucene index: what a document holds for it, and the searches on it. The nearest vector of a
+ * document counts. All vectors must come from the decoding in {@link VectorOptions}. Every method computes the same
  * distance for the same two vectors, on every machine.
  *
  * <p>Immutable.
@@ -33,6 +33,15 @@ public record VectorField(String name, VectorOptions options) {
     /** What to add to a document that has this vector. */
     public IndexableField indexable(float[] vector) {
         return new KnnFloatVectorField(name, vector, DistanceScorers.similarityOf(options.metric()));
+    }
+
+    /** The same for any number of vectors. */
+    public List<IndexableField> indexable(List<float[]> vectors) {
+        return vectors.size() < 2
+                ? vectors.stream().map(this::indexable).toList()
+                : List.of(
+                        indexable(vectors.getFirst()),
+                        FurtherVectors.indexable(name, vectors.subList(1, vectors.size())));
     }
 
     /**
@@ -56,6 +65,10 @@ public record VectorField(String name, VectorOptions options) {
             SegmentSearch search = SegmentSearch.open(segment.reader(), name, options.metric(), query, allowance);
             if (search != null) {
                 nearest.gather(segment, search);
+            }
+            if (FurtherVectors.open(segment.reader(), name, options.metric(), query, allowance)
+                    instanceof FurtherVectors further) {
+                nearest.gatherFurther(segment, further, FurtherVectors.documents(segment.reader(), name));
             }
         }
         return nearest.finish();
@@ -81,9 +94,13 @@ public record VectorField(String name, VectorOptions options) {
         }
         KnnVectorValues.DocIndexIterator documents = vectors.iterator();
         int docInSegment = doc - segment.docBase;
-        return documents.advance(docInSegment) == docInSegment
-                ? OptionalDouble.of(distance(query, vectors.vectorValue(documents.index())))
-                : OptionalDouble.empty();
+        if (documents.advance(docInSegment) != docInSegment) {
+            return OptionalDouble.empty();
+        }
+        double first = distance(query, vectors.vectorValue(documents.index()));
+        FurtherVectors further =
+                FurtherVectors.open(segment.reader(), name, options.metric(), query, Allowance.UNLIMITED);
+        return OptionalDouble.of(further == null ? first : Math.min(first, further.distance(docInSegment)));
     }
 
     /** How many vectors are in no graph, deleted ones too. A search without a filter compares them one by one. */

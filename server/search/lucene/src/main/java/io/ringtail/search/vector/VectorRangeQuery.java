@@ -64,8 +64,11 @@ final class VectorRangeQuery extends RequestQuery {
         return new ConstantScoreScorerSupplier(0, scoreMode, segment.maxDoc()) {
             @Override
             public DocIdSetIterator iterator(long leadCost) throws IOException {
-                DocIdSetIterator found = searchGraph(segment, search, (int) Math.min(leadCost, segment.numDocs()));
-                return found != null ? found : testEach(search);
+                FurtherVectors further = FurtherVectors.open(segment, field, metric, center, allowance);
+                DocIdSetIterator found = further != null
+                        ? null
+                        : searchGraph(segment, search, (int) Math.min(leadCost, segment.numDocs()));
+                return found != null ? found : testEach(search, further);
             }
 
             @Override
@@ -102,12 +105,13 @@ final class VectorRangeQuery extends RequestQuery {
         return new BitSetIterator(matches, matches.cardinality());
     }
 
-    private DocIdSetIterator testEach(SegmentSearch search) {
+    private DocIdSetIterator testEach(SegmentSearch search, @Nullable FurtherVectors further) {
         KnnVectorValues.DocIndexIterator documents = search.documents();
         return TwoPhaseIterator.asDocIdSetIterator(new TwoPhaseIterator(documents) {
             @Override
             public boolean matches() throws IOException {
-                return search.distance(documents.index()) <= radius;
+                return search.distance(documents.index()) <= radius
+                        || (further != null && further.distance(documents.docID()) <= radius);
             }
 
             @Override

@@ -48,7 +48,7 @@ class AggregatePlanTest {
             FILTER @name=='ann'&&@age>$least DIALECT 2 ADDSCORES
                 [4 [__score 0.5 name ann age 41]]
             APPLY @age*2 APPLY lower(1) AS x
-                [4 [age 30 @age*2 60 x nil] [age 9 @age*2 18 x nil] [age 41 @age*2 82 x nil]]
+                [4 [age 30 @age*2 60 x nil] [age 9 @age*2 18 x nil] [age 41 @age*2 82 x nil] [x nil]]
             APPLY @price AS x
                 Property `price` not loaded nor in pipeline
             SORTBY 1 @tags
@@ -94,7 +94,7 @@ class AggregatePlanTest {
             GROUPBY 0 REDUCE FIRST_VALUE 1 @price AS a REDUCE FIRST_VALUE 4 @price BY @age DESC AS b
                 [1 [a 10 b 3]]
             LOAD 1 tags APPLY split(@tags) AS tag GROUPBY 1 @tag REDUCE COUNT 0 AS n
-                [2 [tag a n 1] [tag b n 2]]
+                [3 [tag a n 1] [tag b n 2] [tag nil n 2]]
             GROUPBY 1 @city REDUCE COUNT 0 AS n GROUPBY 1 @n REDUCE TOLIST 1 @city AS all FILTER @n==1
                 [2 [n 1 all [Rome]]]
             FILTER 0 GROUPBY 0 REDUCE COUNT 0

@@ -42,7 +42,7 @@ class InquiriesTest {
                 SEARCH @kind:{green} RETURN 5 kind AS k price nosuch WITHSCORES WITHPAYLOADS -> [1 leek 1 nil [k green]]
                 SEARCH * SORTBY nosuch -> -Property `nosuch` not loaded nor in schema
                 SEARCH * LIMIT 0 1000001 -> -LIMIT exceeds maximum of 1000000
-                SEARCH * HIGHLIGHT -> -HIGHLIGHT is not supported
+                SEARCH * SCORER HAMMING -> -SCORER HAMMING is not supported
                 SEARCH * DIALECT 5 -> -DIALECT requires a non negative integer >=1 and <= 4
                 SEARCH * WHAT -> -Unknown argument `WHAT` at position 1 for <main>
                 TAGVALS kind -> [cake fruit green]
@@ -101,7 +101,7 @@ class InquiriesTest {
                 SEARCH `@price:[1 2] | "apple pie"` RETURN 1 price SORTBY price DIALECT 2 \
                 -> [2 apple [price 1] fig [price 1.50]]
                 SEARCH `*=>[KNN 1 @v $q AS d]` RETURN 2 d kind PARAMS 2 q f32:0,0 DIALECT 2 -> [1 pear [d 1 kind green]]
-                AGGREGATE @kind:{fruit} LOAD 1 @price -> [2 [price 1] [price 1.5]]
+                AGGREGATE @kind:{fruit} LOAD 2 @price @unindexed -> [2 [price 1] [price 1.5]]
                 """);
         }
     }

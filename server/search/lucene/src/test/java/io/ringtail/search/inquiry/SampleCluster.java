@@ -197,6 +197,8 @@ final class SampleCluster implements AutoCloseable, ContentSource {
             case "SEARCH" -> Inquiries.search(definition, words);
             case "AGGREGATE" -> Inquiries.aggregate(definition, words);
             case "TAGVALS" -> Inquiries.tagValues(definition, words);
+            case "EXPLAIN" -> Inquiries.explain(definition, words, true);
+            case "SPELLCHECK" -> Inquiries.spelling(definition, words, Map.of("slang", words("Lore lorm")));
             default -> Inquiries.info(definition, 0, 0, 128);
         };
     }
@@ -206,13 +208,25 @@ final class SampleCluster implements AutoCloseable, ContentSource {
     }
 
     List<byte[]> answers(Inquiry inquiry) throws IOException {
+        return answers(inquiry, null);
+    }
+
+    List<byte[]> answers(Inquiry inquiry, byte @Nullable [] batchStart) throws IOException {
         List<byte[]> answers = new ArrayList<>();
         for (int node = 0; node < nodes.size(); node++) {
             BitSet slots = new BitSet();
             slots.set(node * DocumentId.SLOT_COUNT / nodes.size(), (node + 1) * DocumentId.SLOT_COUNT / nodes.size());
             nodes.get(node).show();
-            answers.add(
-                    inquiry.answer(nodes.get(node), new Scope(nodes.size() == 1 ? null : slots, this, allowance, 1)));
+            answers.add(inquiry.answer(
+                    nodes.get(node),
+                    new Scope(
+                            nodes.size() == 1 ? null : slots,
+                            this,
+                            allowance,
+                            1,
+                            Integer.MAX_VALUE,
+                            List.of(),
+                            batchStart)));
         }
         return answers;
     }

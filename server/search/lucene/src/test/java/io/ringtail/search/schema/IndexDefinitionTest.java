@@ -30,7 +30,7 @@ class IndexDefinitionTest {
         WHAT SCHEMA a TEXT -> Unknown argument `WHAT`
         PREFIX 9 a SCHEMA a TEXT -> Bad arguments for PREFIX: Expected an argument, but none provided
         LANGUAGE klingon SCHEMA a TEXT -> Invalid language
-        LANGUAGE Chinese SCHEMA a TEXT -> LANGUAGE chinese is not supported
+        LANGUAGE Klingon SCHEMA a TEXT -> Invalid language
         SCORE 2 SCHEMA a TEXT -> Invalid score
         TEMPORARY 5 SCHEMA a TEXT -> TEMPORARY is not supported
         SCHEMA a -> Field `a` does not have a type
@@ -39,7 +39,7 @@ class IndexDefinitionTest {
         SCHEMA a TEXT NOSTEM PHONETIC dm:en -> PHONETIC is not supported
         SCHEMA a GEOSHAPE -> GEOSHAPE is not supported
         SCHEMA a TAG SEPARATOR ab -> Tag separator must be a single character. Got `ab`
-        SCHEMA a VECTOR SVS-VAMANA 0 -> SVS-VAMANA is not supported
+        SCHEMA a VECTOR SVS-VAMANA 2 WHAT 1 -> Bad arguments for algorithm HNSW: WHAT
         SCHEMA a VECTOR FLAT 2 M 4 -> Bad arguments for algorithm FLAT: M
         SCHEMA a VECTOR HNSW 2 TYPE INT8 \
         -> Missing mandatory parameter: cannot create HNSW index without specifying DIM argument

@@ -69,6 +69,8 @@ public final class Indexes {
                     catalog.entries().stream()
                             .map(entry -> byId.get(entry.id()) instanceof SearchIndex same
                                             && same.entry().createdHlc() == entry.createdHlc()
+                                            && same.entry().words().equals(entry.words())
+                                            && same.entry().synonyms().equals(entry.synonyms())
                                     ? same.with(entry)
                                     : SearchIndex.of(entry))
                             .toList());

@@ -6,7 +6,9 @@ import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.server.search.catalog.SearchIndex;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -54,13 +56,33 @@ final class CatalogEdit {
         entries.add(entry(name, List.of(), createdHlc, nowMillis, definition));
     }
 
-    /** @param known the index as the client's node knows it */
-    void alter(SearchIndex known, IndexDefinition altered, long nowMillis) {
+    /**
+     * @param known the index as the client's node knows it
+     * @param isInPlace false beside nodes of protocol 13. Those build a new index under a new id. Without a time of
+     *     definition it does not count as a first build, so it gives no partial answers
+     */
+    void alter(SearchIndex known, IndexDefinition altered, long nowMillis, boolean isInPlace) {
         IndexEntry old = require(known);
-        if (old.id() != known.id()) {
+        if (!old.words().equals(known.entry().words())) {
             throw new SearchException("TRYAGAIN the index has just been altered by another client");
         }
-        entries.set(entries.indexOf(old), entry(old.name(), old.aliases(), old.createdHlc(), nowMillis, altered));
+        entries.set(
+                entries.indexOf(old),
+                isInPlace || old.isExtended()
+                        ? old.altered(texts(altered.words()), nowMillis)
+                        : entry(old.name(), old.aliases(), old.createdHlc(), 0, altered));
+    }
+
+    /** A word that is in the group already counts from the earlier time. */
+    void addSynonyms(SearchIndex known, String group, List<String> words, long sinceHlc) {
+        IndexEntry old = require(known);
+        Map<List<String>, IndexEntry.SynonymEntry> all = new LinkedHashMap<>();
+        Stream.concat(
+                        old.synonyms().stream(),
+                        words.stream().map(word -> new IndexEntry.SynonymEntry(group, word, sinceHlc)))
+                .forEachOrdered(each -> all.merge(
+                        List.of(each.group(), each.word()), each, (first, second) -> sinceHlc == 0 ? second : first));
+        entries.set(entries.indexOf(old), old.withSynonyms(List.copyOf(all.values())));
     }
 
     void drop(SearchIndex known) {
@@ -126,7 +148,9 @@ final class CatalogEdit {
                 createdHlc,
                 nowMillis,
                 texts(definition.prefixes()),
-                texts(definition.words()));
+                texts(definition.words()),
+                definition.isExtended(),
+                List.of());
     }
 
     private static List<String> texts(List<byte[]> words) {

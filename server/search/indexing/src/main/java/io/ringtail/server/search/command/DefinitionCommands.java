@@ -1,10 +1,13 @@
 package io.ringtail.server.search.command;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.protocol.Printable;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.text.LowerCase;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.json.DocumentReader;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** The commands that create, alter and drop indexes and aliases. Stateless; each begins work and returns its reply. */
 final class DefinitionCommands {
@@ -27,9 +31,7 @@ final class DefinitionCommands {
     private DefinitionCommands() {}
 
     static CompletableFuture<byte[]> create(SearchContext context, Call call) {
-        if (!context.hasLucene()) {
-            throw new CommandException("ERR search needs lucene-analysis-common on the class path");
-        }
+        context.requireLucene();
         String name = newName(call, 1);
         IndexDefinition definition =
                 checked(IndexDefinition.parse(SearchIndex.shown(name), SearchContext.words(call, 2)));
@@ -48,8 +50,26 @@ final class DefinitionCommands {
         SearchIndex index = context.require(call, 1, () -> new SearchException(UNKNOWN));
         IndexDefinition altered = checked(index.definition().altered(SearchContext.words(call, 2)));
         return editor(context, call)
-                .change(edit ->
-                        edit.alter(index, altered, context.node().clock().nowMillis()));
+                .change(edit -> edit.alter(
+                        index,
+                        altered,
+                        context.node().clock().nowMillis(),
+                        context.node().allSpeak(ProtocolVersion.SEARCH_ROUNDS)));
+    }
+
+    static CompletableFuture<byte[]> updateSynonyms(SearchContext context, Call call) {
+        SearchIndex index = context.require(call, 1, () -> new SearchException(UNKNOWN));
+        context.checkKeys(call, index.definition(), true);
+        String group = newName(call, 2);
+        boolean skipsOlderKeys = call.is(3, "SKIPINITIALSCAN");
+        long sinceHlc = skipsOlderKeys ? context.node().clock().tickAbove(0) : 0;
+        List<String> words = IntStream.range(skipsOlderKeys ? 4 : 3, call.count())
+                .mapToObj(i -> IndexEntry.text(LowerCase.of(IndexEntry.bytes(newName(call, i)))))
+                .toList();
+        if ((long) words.size() * (group.length() + Long.BYTES) > ReaderCatalog.BYTES_MAX) {
+            throw new SearchException("ERR too many synonyms");
+        }
+        return editor(context, call).change(edit -> edit.addSynonyms(index, group, words, sinceHlc));
     }
 
     private static String newName(Call call, int argument) {

@@ -10,6 +10,7 @@ import io.ringtail.server.search.catalog.SearchIndex;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds the {@link Concern} of each {@code FT.*} command. Safe for concurrent use. */
 record IndexConcerns(Supplier<SearchContext> context) {
@@ -39,6 +40,19 @@ record IndexConcerns(Supplier<SearchContext> context) {
 
     Concern ofAlter(Request request, int database) {
         return named(1, ofDefinition(request)).find(request, database);
+    }
+
+    Concern ofSpellCheck(Request request, int database) {
+        Concern ofIndex = named(1, Subject.DOCUMENTS).find(request, database);
+        Stream<String> dictionaries = IntStream.range(3, request.count() - 2)
+                .filter(i -> request.is(i, "TERMS"))
+                .mapToObj(i -> IndexEntry.text(request.bytes(i + 2)));
+        return has(request, "TERMS")
+                ? new Concern(
+                        Subject.READ_KEYS,
+                        database,
+                        Stream.concat(ofIndex.prefixes().stream(), dictionaries).toList())
+                : ofIndex;
     }
 
     Concern ofDropIndex(Request request, int database) {

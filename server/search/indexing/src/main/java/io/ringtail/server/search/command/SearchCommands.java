@@ -12,6 +12,7 @@ import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.search.error.SearchException;
+import io.ringtail.search.text.Synonyms;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -22,6 +23,7 @@ import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.CursorRequest;
 import io.ringtail.server.search.query.IndexRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -49,6 +51,10 @@ public final class SearchCommands {
             commands.addDefinitions();
             commands.addQueries();
             commands.addKeyDeletion();
+            commands.addQueryAids();
+            SuggestionCommands.register(table);
+            DictionaryCommands.register(table);
+            SearchConfig.register(table, context);
         });
     }
 
@@ -113,6 +119,30 @@ public final class SearchCommands {
                 .docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
     }
 
+    private void addQueryAids() {
+        add("ft.explain", -3, (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAIN), concerns.named(1, INDEXES))
+                .docs("1.0.0", "O(1)", "Shows how a query is parsed.", "index query [option ...]");
+        add("ft.explaincli", -3, (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAINCLI), concerns.named(1, INDEXES))
+                .docs("1.0.0", "O(1)", "Shows how a query is parsed, line by line.", "index query [option ...]");
+        add("ft.spellcheck", -3, DictionaryCommands::checkSpelling, concerns::ofSpellCheck)
+                .docs(
+                        "1.4.0",
+                        "O(N), N near words",
+                        "Suggests words for the misspelled ones of a query.",
+                        "index query [option ...]");
+        add("ft.synupdate", -4, DefinitionCommands::updateSynonyms, concerns::ofAlter)
+                .flags(DEFINES, DENYOOM)
+                .docs(
+                        "1.2.0",
+                        "O(N), N synonyms",
+                        "Adds words to a group of synonyms.",
+                        "index group [SKIPINITIALSCAN] word [word ...]");
+        table.add("ft.syndump", 2, this::listSynonyms)
+                .flags(NOSCRIPT, USES_DATABASE)
+                .concern(Concern.always(INDEXES))
+                .docs("1.2.0", "O(N), N synonyms", "Lists the synonyms of an index with their groups.", "index");
+    }
+
     private void addKeyDeletion() {
         table.addWrite("ft.del", -3, this::deleteKey)
                 .flags(NOSCRIPT)
@@ -157,12 +187,7 @@ public final class SearchCommands {
     }
 
     private static CompletableFuture<byte[]> ask(SearchContext context, Call call, IndexRequest.Kind kind) {
-        IndexRequest request = new IndexRequest(
-                kind,
-                SearchContext.name(call, 1),
-                SearchContext.words(call, 2),
-                call.execution().client().readLevel(),
-                call.reply().protocolVersion());
+        IndexRequest request = context.request(call, kind);
         return context.searches().run(request, context.require(call, 1, request::unknownIndex));
     }
 
@@ -193,13 +218,29 @@ public final class SearchCommands {
         shown.forEach(index -> call.reply().bulk(IndexEntry.bytes(index.entry().name())));
     }
 
-    private void listAliases(Call call) {
+    private SearchIndex readable(Call call) {
         SearchContext of = context.get();
         SearchIndex index = of.indexes().find(call.database(), SearchContext.name(call, 1));
         if (index == null) {
             throw new CommandException("Unknown index name");
         }
         of.checkKeys(call, index.definition(), false);
+        return index;
+    }
+
+    private void listSynonyms(Call call) {
+        Map<String, List<Synonyms.Synonym>> byWord =
+                readable(call).definition().synonyms().byWord();
+        call.reply().mapHeader(byWord.size());
+        byWord.forEach((word, groups) -> {
+            call.reply().bulk(IndexEntry.bytes(word));
+            call.reply().arrayHeader(groups.size());
+            groups.forEach(each -> call.reply().bulk(IndexEntry.bytes(each.group())));
+        });
+    }
+
+    private void listAliases(Call call) {
+        SearchIndex index = readable(call);
         call.reply().setHeader(index.entry().aliases().size());
         index.entry().aliases().forEach(alias -> call.reply().bulk(IndexEntry.bytes(alias)));
     }

@@ -9,13 +9,16 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.Services;
+import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.search.catalog.Indexes;
 import io.ringtail.server.search.catalog.Placements;
 import io.ringtail.server.search.catalog.SearchIndex;
+import io.ringtail.server.search.query.IndexRequest;
 import io.ringtail.server.search.query.Searches;
 import io.ringtail.server.security.Security;
 import io.ringtail.server.session.Caller;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,6 +45,26 @@ public record SearchContext(
         return IntStream.range(first, call.count()).mapToObj(call::bytes).toList();
     }
 
+    /** The default dialect becomes the first option, so all replicas go by this node's setting. */
+    IndexRequest request(Call call, IndexRequest.Kind kind) {
+        if (kind == IndexRequest.Kind.SPELLCHECK
+                || kind == IndexRequest.Kind.EXPLAIN
+                || kind == IndexRequest.Kind.EXPLAINCLI) {
+            requireLucene();
+        }
+        List<byte[]> words = new ArrayList<>(words(call, 2));
+        long dialect = services.configuration().number(Settings.SEARCH_DEFAULT_DIALECT);
+        if (dialect != 1 && kind != IndexRequest.Kind.INFO && kind != IndexRequest.Kind.TAGVALS) {
+            words.addAll(1, List.of(IndexEntry.bytes("DIALECT"), IndexEntry.bytes(Long.toString(dialect))));
+        }
+        return new IndexRequest(
+                kind,
+                name(call, 1),
+                words,
+                call.execution().client().readLevel(),
+                call.reply().protocolVersion());
+    }
+
     /**
      * The index that an argument names. The user must be allowed to read all its keys, since even a total tells of
      * them.
@@ -53,6 +76,12 @@ public record SearchContext(
         }
         checkKeys(call, index.definition(), false);
         return index;
+    }
+
+    void requireLucene() {
+        if (!hasLucene) {
+            throw new CommandException("ERR search needs lucene-analysis-common on the class path");
+        }
     }
 
     void checkKeys(Call call, IndexDefinition definition, boolean writes) {

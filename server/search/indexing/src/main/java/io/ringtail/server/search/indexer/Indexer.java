@@ -283,7 +283,7 @@ public final class Indexer {
     /** Indexes that lack the same partition share its scan. */
     private @Nullable PartitionScan nextScan() {
         for (OpenIndex lacking : indexes.all()) {
-            int partition = lacking.unscannedOf(lacking.stored()).nextSetBit(0);
+            int partition = lacking.unfinishedOf(lacking.stored()).nextSetBit(0);
             if (partition >= 0) {
                 return new PartitionScan(
                         node.ring(),

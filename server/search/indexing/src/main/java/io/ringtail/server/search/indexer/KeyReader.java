@@ -43,6 +43,15 @@ public final class KeyReader implements AutoCloseable {
 
     private static final String WHOLE_DOCUMENT = "$";
 
+    /** How hard a read looks for parts of a key that this replica lacks. */
+    public enum Scrutiny {
+        NONE,
+        /** If a field is missing, it counts some fields. */
+        BRIEF,
+        /** For a key that has lost an indexed value. It counts all fields, and distrusts a hash without a count. */
+        FULL
+    }
+
     /** The key cannot be read just now: this replica lacks a page of it, or a long command is at work on it. */
     public static final class UnreadableException extends IOException {
         UnreadableException(RuntimeException cause) {
@@ -58,8 +67,9 @@ public final class KeyReader implements AutoCloseable {
     private final Consumer<KeyReader> whenClosed;
 
     // Of the read that is under way.
-    private boolean looksForParts;
+    private Scrutiny scrutiny = Scrutiny.NONE;
     private boolean isPartial;
+    private long emptiedHlc;
 
     KeyReader(Execution execution, int valueBytesMax, Consumer<KeyReader> whenClosed) {
         this.execution = execution;
@@ -77,17 +87,26 @@ public final class KeyReader implements AutoCloseable {
     /**
      * Null if the key is gone or has another type than the index wants.
      *
-     * @param partialKeys is told if this replica has only a part of the key. Null spares that test
+     * @param partialKeys is told if this replica has only a part of the key
      * @throws CommandException if what is selected is too large for this node's memory
      */
-    public @Nullable Content read(SearchIndex index, byte[] id, Selection selection, @Nullable PartialKeys partialKeys)
+    public @Nullable Content read(
+            SearchIndex index, byte[] id, Selection selection, Scrutiny wanted, PartialKeys partialKeys)
             throws IOException {
-        looksForParts = partialKeys != null;
+        scrutiny = wanted;
         Content content = readUntorn(index, id, selection);
-        if (partialKeys != null && isPartial) {
+        if (wanted != Scrutiny.NONE && isPartial) {
             partialKeys.note(id, header.maxHlc());
         }
         return content;
+    }
+
+    /**
+     * The time of the last read's key if that is a hash without a live field, or else 0. Either all its fields have
+     * expired, or they have yet to arrive.
+     */
+    public long emptiedHlc() {
+        return emptiedHlc;
     }
 
     private @Nullable Content readUntorn(SearchIndex index, byte[] id, Selection selection) throws IOException {
@@ -128,8 +147,11 @@ public final class KeyReader implements AutoCloseable {
 
     private @Nullable Content read(IndexDefinition definition, Selection selection) {
         isPartial = false;
+        emptiedHlc = 0;
         CollectionType wanted = definition.isOnJson() ? CollectionType.JSON : CollectionType.HASH;
         if (!call.data().read(key, header, ValuePart.NONE) || header.collectionType() != wanted) {
+            boolean hasParts = header.collectionType() == wanted && (header.isPointer() || header.hasElementsOutside());
+            emptiedHlc = hasParts && header.isLive(call.data().nowMillis()) ? header.maxHlc() : 0;
             return null;
         }
         long writtenHlc = header.maxHlc();
@@ -164,6 +186,9 @@ public final class KeyReader implements AutoCloseable {
         if (hash.open(key, CollectionType.HASH) != OpenCollection.Found.COLLECTION) {
             return null;
         }
+        // The count comes first, because the rest may arrive during the read.
+        boolean mayLackFields =
+                scrutiny == Scrutiny.FULL && (hash.lacksCount() || hash.lacksElements(Integer.MAX_VALUE));
         Fields fields = new Fields(call.limits().scratchSizeMax());
         boolean hasAllNames = !selection.isWhole();
         if (selection.isWhole()) {
@@ -178,7 +203,8 @@ public final class KeyReader implements AutoCloseable {
                 }
             }
         }
-        isPartial = looksForParts && !hasAllNames && hash.lacksElements(COUNTED_FIELDS_MAX);
+        isPartial = !hasAllNames
+                && (mayLackFields || (scrutiny == Scrutiny.BRIEF && hash.lacksElements(COUNTED_FIELDS_MAX)));
         return fields.values;
     }
 

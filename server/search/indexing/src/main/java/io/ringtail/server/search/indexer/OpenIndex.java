@@ -35,6 +35,8 @@ public final class OpenIndex {
     private static final String NODE = "node";
     private static final String FLOOR = "floor";
     private static final String CLEANED = "cleaned";
+    private static final String OUTDATED = "outdated";
+    private static final String FIELDS = "fields";
     private static final int EXPIRED_AT_ONCE_MAX = 256;
     private static final int IDLE_SECONDS_MIN = 2;
 
@@ -50,6 +52,15 @@ public final class OpenIndex {
      * The partitions in which it has a document for each key, as far as the change list is read. Replaced, not changed.
      */
     private volatile BitSet scanned;
+
+    /**
+     * The partitions that may have documents of an earlier definition or layout. Those answer for their fields until a
+     * scan has replaced them. Replaced, not changed.
+     */
+    private volatile BitSet outdated;
+
+    /** So many fields at the start of the schema are in those documents too. */
+    private final int earlierFields;
 
     /** How often all partitions have become unscanned. */
     private volatile int rescans;
@@ -96,6 +107,11 @@ public final class OpenIndex {
         scanned = Long.toString(node.selfId()).equals(notes.get(NODE))
                 ? BitSet.valueOf(HexFormat.of().parseHex(notes.getOrDefault(SCANNED, "")))
                 : new BitSet();
+        BitSet all = new BitSet();
+        all.set(0, node.ring().topology().partitions());
+        outdated =
+                local.wasOutdated() ? all : BitSet.valueOf(HexFormat.of().parseHex(notes.getOrDefault(OUTDATED, "")));
+        earlierFields = Integer.parseInt(notes.getOrDefault(FIELDS, "0"));
     }
 
     public SearchIndex index() {
@@ -118,6 +134,21 @@ public final class OpenIndex {
         return left;
     }
 
+    /** The same with those that a scan has yet to bring up to date. */
+    public BitSet unfinishedOf(BitSet partitions) {
+        BitSet left = unscannedOf(partitions);
+        left.or(outdated);
+        left.and(partitions);
+        return left;
+    }
+
+    /** So many fields at the start of the schema are in all documents of some partitions. */
+    public int completeFields(BitSet partitions) {
+        return outdated.intersects(partitions)
+                ? earlierFields
+                : index.definition().fields().size();
+    }
+
     /** A search reads this before it asks what is unscanned. Its answer counts only if the number stays the same. */
     public int rescans() {
         return rescans;
@@ -128,12 +159,18 @@ public final class OpenIndex {
         return partialKeys.count();
     }
 
-    /** Reads a key. It looks for missing parts if asked to, and unless the node is alone. */
-    public @Nullable Content read(KeyReader reader, byte[] id, Selection selection, boolean looksForParts)
+    /** Reads a key. A node that is alone looks for no missing parts. */
+    public @Nullable Content read(KeyReader reader, byte[] id, Selection selection, KeyReader.Scrutiny scrutiny)
             throws IOException {
-        boolean looks =
-                looksForParts && !node.isAlone() && !node.options().flaws().contains(Flaw.PARTIAL_KEY_BELIEVED);
-        return reader.read(index, id, selection, looks ? partialKeys : null);
+        boolean isBelieved = node.isAlone() || node.options().flaws().contains(Flaw.PARTIAL_KEY_BELIEVED);
+        return reader.read(index, id, selection, isBelieved ? KeyReader.Scrutiny.NONE : scrutiny, partialKeys);
+    }
+
+    /** For a key that has a document: if the reader has just found it without a live field, it counts as a part. */
+    public void doubtEmptied(KeyReader reader, byte[] id) {
+        if (reader.emptiedHlc() != 0 && !node.isAlone()) {
+            partialKeys.note(id, reader.emptiedHlc());
+        }
     }
 
     /** Only during its first scan may an index answer for keys that it has not seen yet, as in Redis. */
@@ -164,7 +201,7 @@ public final class OpenIndex {
     }
 
     boolean isScanned(int partition) {
-        return scanned.get(partition);
+        return scanned.get(partition) && !outdated.get(partition);
     }
 
     /** Searches have to be shown the documents of the scan before they rely on them. */
@@ -173,6 +210,15 @@ public final class OpenIndex {
         BitSet more = (BitSet) scanned.clone();
         more.set(partition);
         scanned = more;
+        BitSet fewer = (BitSet) outdated.clone();
+        fewer.clear(partition);
+        outdated = fewer;
+    }
+
+    /** Takes over from the same index before it was altered. */
+    void succeed(OpenIndex earlier) {
+        isInFirstScan = earlier.isInFirstScan;
+        unreadable.putAll(earlier.unreadable);
     }
 
     /** A {@code FLUSHDB} that is older than the index leaves it in force, and may reach this replica after the scan. */
@@ -207,6 +253,9 @@ public final class OpenIndex {
         kept.and(partitions);
         boolean hasLost = !kept.equals(scanned);
         scanned = kept;
+        BitSet keptOutdated = (BitSet) outdated.clone();
+        keptOutdated.and(partitions);
+        outdated = keptOutdated;
         local.retainSlots(IndexPlacement.slotsOf(ring, partitions));
         return hasLost;
     }
@@ -216,7 +265,13 @@ public final class OpenIndex {
         idleSeconds = 0;
         long nowMillis = node.clock().nowMillis();
         try {
-            Content content = read(reader, id, index.definition().indexed(), /* looksForParts= */ true);
+            Content content = read(reader, id, index.definition().indexed(), KeyReader.Scrutiny.BRIEF);
+            if (content != null && !node.isAlone() && local.mayLoseValues(id, content)) {
+                content = read(reader, id, index.definition().indexed(), KeyReader.Scrutiny.FULL);
+            }
+            if (reader.emptiedHlc() != 0 && local.hasOtherWrite(id, reader.emptiedHlc())) {
+                doubtEmptied(reader, id);
+            }
             local.update(id, content == null || isSkipped(content) ? null : content, nowMillis);
         } catch (KeyReader.UnreadableException e) {
             if (nowMillis - unreadable.computeIfAbsent(ByteBuffer.wrap(id), _ -> nowMillis) < UNREADABLE_MILLIS_MAX) {
@@ -294,6 +349,10 @@ public final class OpenIndex {
 
     private Map<String, String> notes() {
         return Map.of(
+                OUTDATED,
+                HexFormat.of().formatHex(outdated.toByteArray()),
+                FIELDS,
+                Integer.toString(completeFields(stored)),
                 NODE,
                 Long.toString(node.selfId()),
                 FLOOR,

@@ -1,5 +1,6 @@
 package io.ringtail.server.search.indexer;
 
+import io.ringtail.cluster.clock.HybridLogicalClock;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.search.index.IndexHome;
@@ -44,6 +45,8 @@ public final class OpenIndexes {
     public @Nullable OpenIndex find(SearchIndex index) {
         return open.get(index.id()) instanceof OpenIndex found
                         && found.index().entry().createdHlc() == index.entry().createdHlc()
+                        && found.index().definition().fields().size()
+                                == index.definition().fields().size()
                 ? found
                 : null;
     }
@@ -72,7 +75,7 @@ public final class OpenIndexes {
         Ring now = node.ring();
         boolean hasLost = now != ring && followRing(now);
         for (SearchIndex index : wanted) {
-            if (!open.containsKey(index.id())) {
+            if (find(index) == null) {
                 hasLost |= open(index, now);
             }
         }
@@ -103,8 +106,25 @@ public final class OpenIndexes {
     }
 
     private boolean open(SearchIndex index, Ring now) throws IOException {
-        boolean isNew = index.entry().definedMillis() >= startMillis && index.id() > newestOpened;
+        OpenIndex earlier = open.get(index.id());
+        if (earlier != null) {
+            // The index is altered, and goes on with its files. No commit may be ahead of the store.
+            long ignored = node.store().append();
+            node.store().awaitDurable();
+            node.store().changeList().sync();
+            earlier.commit();
+            open.remove(index.id());
+            earlier.local().close();
+        }
+        boolean isNew = Math.min(
+                                index.entry().definedMillis(),
+                                HybridLogicalClock.millis(index.entry().createdHlc()))
+                        >= startMillis
+                && index.id() > newestOpened;
         OpenIndex opened = new OpenIndex(index, home().open(index.fileName(), index.definition()), node, isNew);
+        if (earlier != null) {
+            opened.succeed(earlier);
+        }
         newestOpened = Math.max(newestOpened, index.id());
         open.put(index.id(), opened);
         return opened.retain(now);

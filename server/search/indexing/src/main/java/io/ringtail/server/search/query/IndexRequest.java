@@ -4,6 +4,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.server.search.catalog.SearchIndex;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param name of the index or of an alias, with one character for each byte
  * @param words behind the name
  * @param level of the connection; null is that of the keyspaces
+ * @param dictionaries the words of those that FT.SPELLCHECK names. They stay at the client's node
  */
 public record IndexRequest(
         Kind kind,
         String name,
         List<byte[]> words,
         @Nullable ConsistencyLevel level,
-        int protocolVersion) {
+        int protocolVersion,
+        Map<String, List<byte[]>> dictionaries) {
     /** Messages carry the ordinal. */
     public enum Kind {
         SEARCH,
@@ -26,7 +29,20 @@ public record IndexRequest(
         TAGVALS,
         INFO,
         /** A search for keys to delete, which must not miss any. */
-        KEYS
+        KEYS,
+        SPELLCHECK,
+        /** The client's node answers this kind and the next alone. */
+        EXPLAIN,
+        EXPLAINCLI
+    }
+
+    public IndexRequest(
+            Kind kind, String name, List<byte[]> words, @Nullable ConsistencyLevel level, int protocolVersion) {
+        this(kind, name, words, level, protocolVersion, Map.of());
+    }
+
+    public IndexRequest with(Map<String, List<byte[]>> loaded) {
+        return new IndexRequest(kind, name, words, level, protocolVersion, loaded);
     }
 
     /** Programs compare these texts. */

@@ -34,6 +34,9 @@ final class ParsedRequest {
         return switch (request.kind()) {
             case SEARCH, KEYS -> Inquiries.search(definition, request.words());
             case AGGREGATE -> Inquiries.aggregate(definition, request.words());
+            case SPELLCHECK -> Inquiries.spelling(definition, request.words(), request.dictionaries());
+            case EXPLAIN -> Inquiries.explain(definition, request.words(), false);
+            case EXPLAINCLI -> Inquiries.explain(definition, request.words(), true);
             case TAGVALS -> Inquiries.tagValues(definition, request.words());
             case INFO -> Inquiries.info(definition, cursors.countOf(index.id()), cursors.count(), Cursors.COUNT_MAX);
         };

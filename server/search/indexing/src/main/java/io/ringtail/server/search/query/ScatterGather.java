@@ -1,9 +1,11 @@
 package io.ringtail.server.search.query;
 
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.inquiry.Inquiry;
 import io.ringtail.search.inquiry.SearchResult;
@@ -14,12 +16,14 @@ import io.ringtail.server.search.query.Share.Outcome;
 import io.ringtail.server.search.query.Share.Reason;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each partition is given to one replica, so each key counts once and totals add up. That replica is this node if it
  * can be, so with three nodes and three replicas one node answers alone. A replica that is not ready refuses, and the
  * next round asks another one. If none is ready, the request waits and begins again, until it fails as a whole.
+ *
+ * <p>If several replicas must score words, they are asked twice: for their statistics, and then with the sums.
  */
 final class ScatterGather {
     private static final long PATIENCE_NANOS = 5_000_000_000L;
@@ -38,12 +44,27 @@ final class ScatterGather {
      */
     private static final long YOUNG_MILLIS = 5_000;
 
+    /** @param taker gets the answers on a query thread, and sees to the reply */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record NextBatch(byte[] start, BiConsumer<List<byte[]>, Allowance> taker) {}
+
     private final Searches searches;
     private final ClusterNode node;
     private final IndexRequest request;
     private final IndexEntry named;
     private final CompletableFuture<byte[]> reply;
     private final long startNanos;
+
+    private final boolean hasRounds;
+
+    /** Null unless the request reads a later batch of a cursor. */
+    private final @Nullable NextBatch batch;
+
+    /** The sums of the statistics that have come so far. */
+    private final List<Long> counted = new ArrayList<>();
+
+    /** The same once all have come. */
+    private List<Long> statistics = List.of();
 
     private @Nullable ParsedRequest parsed;
     private final List<byte[]> answers = new ArrayList<>();
@@ -59,12 +80,19 @@ final class ScatterGather {
     private int pauses;
     private int awaited;
 
-    ScatterGather(Searches searches, IndexRequest request, IndexEntry named, CompletableFuture<byte[]> reply) {
+    ScatterGather(
+            Searches searches,
+            IndexRequest request,
+            IndexEntry named,
+            @Nullable NextBatch batch,
+            CompletableFuture<byte[]> reply) {
+        this.batch = batch;
         this.named = named;
         this.searches = searches;
         this.request = request;
         this.reply = reply;
         node = searches.links.node();
+        hasRounds = batch != null || node.allSpeak(ProtocolVersion.SEARCH_ROUNDS);
         startNanos = searches.links.loop().nanoTime();
     }
 
@@ -83,10 +111,17 @@ final class ScatterGather {
             return;
         }
         ParsedRequest current = parsed;
-        if (current == null || current.index.id() != index.id()) {
+        if (current == null || current.index.id() != index.id() || current.index.revision() != index.revision()) {
             current = new ParsedRequest(request, index, searches.cursors);
             parsed = current;
             answers.clear();
+            answered.clear();
+            counted.clear();
+            statistics = List.of();
+        }
+        if (!counted.isEmpty() && answered.equals(placement.partitions())) {
+            statistics = List.copyOf(counted);
+            counted.clear();
             answered.clear();
         }
         ask(current, placement);
@@ -95,7 +130,9 @@ final class ScatterGather {
     private void ask(ParsedRequest current, IndexPlacement placement) {
         BitSet missing = (BitSet) placement.partitions().clone();
         missing.andNot(answered);
-        if (missing.isEmpty()) {
+        if (missing.isEmpty()
+                || request.kind() == IndexRequest.Kind.EXPLAIN
+                || request.kind() == IndexRequest.Kind.EXPLAINCLI) {
             searches.threads.run(() -> combine(current, answers), this::fail);
             return;
         }
@@ -106,9 +143,12 @@ final class ScatterGather {
         }
         awaited = shares.size();
         boolean isOnlyShare = awaited == 1 && answers.isEmpty();
+        Share.Round round = hasRounds
+                ? new Share.Round(current.index.revision(), statistics, batch == null ? new byte[0] : batch.start)
+                : null;
         shares.forEach((memberId, partitions) -> {
-            Share share =
-                    new Share(request, current.index.id(), placement.ring().epoch(), partitions, mayBeUnfinished);
+            Share share = new Share(
+                    request, current.index.id(), placement.ring().epoch(), partitions, mayBeUnfinished, round);
             if (memberId != node.selfId()) {
                 searches.messages.ask(memberId, share, outcome -> take(memberId, share, outcome));
                 return;
@@ -165,6 +205,13 @@ final class ScatterGather {
                 answers.add(bytes);
                 answered.or(share.partitions());
             }
+            case Share.Counted(List<Long> numbers) -> {
+                counted.addAll(Collections.nCopies(Math.max(0, numbers.size() - counted.size()), 0L));
+                for (int i = 0; i < numbers.size(); i++) {
+                    counted.set(i, counted.get(i) + numbers.get(i));
+                }
+                answered.or(share.partitions());
+            }
             case Share.Failed(String error) -> fail(error);
             case Share.Refused refusal -> {
                 // A refusal that names none of the partitions would be asked for again and again.
@@ -203,16 +250,23 @@ final class ScatterGather {
     /** On a query thread. */
     private void combine(ParsedRequest current, List<byte[]> all) {
         Inquiry inquiry = current.inquiry();
-        ReplyWriter out = new ReplyWriter();
-        out.protocolVersion(request.protocolVersion());
+
         try (RequestAllowance allowance = searches.threads.allowance(inquiry)) {
             // The answers are here already, and the reply is about as large.
             allowance.take(2 * all.stream().mapToLong(answer -> answer.length).sum());
-            switch (inquiry.combine(all, allowance)) {
-                case SearchResult.Whole whole -> whole.write(out);
-                case SearchResult.Paged paged -> searches.cursors.open(current.index.id(), paged, out);
+            if (batch != null) {
+                batch.taker.accept(all, allowance);
+                return;
             }
-            reply.complete(out.takeBytes());
+            switch (hasRounds ? inquiry.combineBatches(all, allowance) : inquiry.combine(all, allowance)) {
+                case SearchResult.Whole whole -> {
+                    ReplyWriter out = new ReplyWriter();
+                    out.protocolVersion(request.protocolVersion());
+                    whole.write(out);
+                    reply.complete(out.takeBytes());
+                }
+                case SearchResult.Paged paged -> searches.cursors.open(request, current.index.entry(), paged, reply);
+            }
         }
     }
 

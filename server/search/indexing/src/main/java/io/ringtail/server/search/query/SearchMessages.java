@@ -130,7 +130,11 @@ final class SearchMessages {
         IndexPlacement placement = index == null
                 ? null
                 : searches.placements.of(ring, index.definition().prefixes());
-        if (index == null || placement == null || ring.epoch() != share.epoch() || !keepsAll(placement, share)) {
+        if (index == null
+                || placement == null
+                || ring.epoch() != share.epoch()
+                || (share.round() instanceof Share.Round round && round.revision() != index.revision())
+                || !keepsAll(placement, share)) {
             told.accept(share.refused(Reason.BUSY, SharesHere.CHANGING));
         } else {
             searches.here.answer(share, new ParsedRequest(share.request(), index, searches.cursors), placement, told);

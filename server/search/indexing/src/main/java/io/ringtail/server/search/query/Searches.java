@@ -39,14 +39,14 @@ public final class Searches {
         this.placements = placements;
         this.here = here;
         this.threads = threads;
-        cursors = new Cursors(links.node().selfId(), links.loop(), threads.memory());
+        cursors = new Cursors(this);
         messages = new SearchMessages(this);
     }
 
     /** @param index that the request names, and that its user may read */
     public CompletableFuture<byte[]> run(IndexRequest request, SearchIndex index) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        links.loop().execute(() -> new ScatterGather(this, request, index.entry(), reply).beginRound());
+        links.loop().execute(() -> new ScatterGather(this, request, index.entry(), null, reply).beginRound());
         return reply.whenComplete((_, failure) -> {
             requests.increment();
             failures.add(failure == null ? 0 : 1);
@@ -74,7 +74,7 @@ public final class Searches {
             switch (outcome) {
                 case Share.Answered(byte[] bytes) -> reply.complete(bytes);
                 case Share.Failed(String error) -> reply.completeExceptionally(new SearchException(error));
-                case Share.Refused _ -> links.loop().execute(() -> askNext(request, members, reply));
+                case Share.Refused _, Share.Counted _ -> links.loop().execute(() -> askNext(request, members, reply));
             }
         };
         if (memberId == links.node().selfId()) {
@@ -85,12 +85,16 @@ public final class Searches {
     }
 
     void runHere(CursorRequest request, Consumer<Share.Outcome> told) {
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        var unused = reply.whenComplete((bytes, failure) -> told.accept(
+                failure == null ? new Share.Answered(bytes) : new Share.Failed(String.valueOf(failure.getMessage()))));
         threads.run(
-                () -> told.accept(
-                        request.runOn(cursors) instanceof byte[] bytes
-                                ? new Share.Answered(bytes)
-                                : new Share.Refused(Share.Reason.UNAVAILABLE, request.unknownCursor(), new BitSet())),
-                error -> told.accept(new Share.Failed(error)));
+                () -> {
+                    if (!cursors.run(request, reply)) {
+                        told.accept(new Share.Refused(Share.Reason.UNAVAILABLE, request.unknownCursor(), new BitSet()));
+                    }
+                },
+                error -> reply.completeExceptionally(new SearchException(error)));
     }
 
     /**

@@ -19,6 +19,7 @@ import io.ringtail.server.search.replica.FollowedLists;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public record SharesHere(
             int rescans,
             long partialKeyCount,
             double indexedShare,
+            int completeFields,
             Consumer<Outcome> told) {}
 
     /** @param told on any thread. An answer is told on a query thread */
@@ -57,8 +59,10 @@ public record SharesHere(
             return;
         }
         int rescans = index.rescans();
-        BitSet unscanned = index.unscannedOf(share.partitions());
         IndexRequest.Kind kind = share.request().kind();
+        BitSet unscanned = kind == IndexRequest.Kind.INFO
+                ? index.unfinishedOf(share.partitions())
+                : index.unscannedOf(share.partitions());
         boolean isLenient = share.mayBeUnfinished()
                 && (kind == IndexRequest.Kind.INFO || (kind != IndexRequest.Kind.KEYS && index.isInFirstScan()));
         double indexedShare =
@@ -78,6 +82,7 @@ public record SharesHere(
                             rescans,
                             index.partialKeyCount(),
                             isLenient ? Math.min(indexedShare, 0.99) : 1,
+                            index.completeFields(share.partitions()),
                             told));
         }
     }
@@ -129,12 +134,30 @@ public record SharesHere(
     private Outcome search(Indexer ready, Work work, ChangePage.@Nullable End end) {
         Share share = work.share;
         Inquiry inquiry = work.parsed.inquiry();
+        if (inquiry.fieldsNeeded() > work.completeFields && !share.mayBeUnfinished()) {
+            return share.refused(Reason.BUILDING, "new fields are being indexed");
+        }
+        Share.Round round = share.round();
         BitSet slots = share.partitions().equals(work.placement.partitions())
                 ? null
                 : IndexPlacement.slotsOf(work.placement.ring(), share.partitions());
         try (KeyReader reader = readers.borrow();
                 RequestAllowance allowance = threads.allowance(inquiry)) {
-            Scope scope = new Scope(slots, new Contents(reader, work.index, end), allowance, work.indexedShare);
+            Scope scope = new Scope(
+                    slots,
+                    new Contents(reader, work.index, end),
+                    allowance,
+                    work.indexedShare,
+                    work.completeFields,
+                    round == null ? List.of() : round.statistics(),
+                    round == null ? null : round.batchStart());
+            List<Long> statistics =
+                    round != null && slots != null && round.statistics().isEmpty()
+                            ? inquiry.statistics(work.index.local(), scope)
+                            : List.of();
+            if (!statistics.isEmpty()) {
+                return isOvertaken(ready, work) ? share.refused(Reason.BUSY, CHANGING) : new Share.Counted(statistics);
+            }
             byte[] answer = inquiry.answer(work.index.local(), scope);
             if (answer.length > threads.memory().valueBytesMax()) {
                 return new Share.Failed(threads.memory().refusal(answer.length));
@@ -175,7 +198,15 @@ public record SharesHere(
         @Override
         public @Nullable Content read(byte[] id, Selection selection) throws IOException {
             // Unless the store is ahead, the indexer has looked for missing parts already.
-            return index.read(reader, id, selection, mayBeAhead());
+            Content content = index.read(
+                    reader, id, selection, mayBeAhead() ? KeyReader.Scrutiny.BRIEF : KeyReader.Scrutiny.NONE);
+            index.doubtEmptied(reader, id);
+            return content;
+        }
+
+        @Override
+        public @Nullable Content readAfterLoss(byte[] id, Selection selection) throws IOException {
+            return index.read(reader, id, selection, KeyReader.Scrutiny.FULL);
         }
 
         @Override

@@ -27,7 +27,12 @@ class SearchMessagesTest {
         for (ConsistencyLevel level :
                 new ConsistencyLevel[] {null, ConsistencyLevel.QUORUM, ConsistencyLevel.of("2")}) {
             Share share = new Share(
-                    new IndexRequest(IndexRequest.Kind.AGGREGATE, "", words, level, 2), 3, 4, PARTITIONS, true);
+                    new IndexRequest(IndexRequest.Kind.AGGREGATE, "", words, level, 2),
+                    3,
+                    4,
+                    PARTITIONS,
+                    true,
+                    level == null ? null : new Share.Round(5, List.of(6L, 7L), new byte[] {8}));
             byte[] bytes = encode(share::write);
 
             assertThat(Share.read(readerOf(bytes))).usingRecursiveComparison().isEqualTo(share);
@@ -39,6 +44,7 @@ class SearchMessagesTest {
     void anOutcomeIsReadOrRefused() {
         for (Share.Outcome outcome : List.of(
                 new Share.Answered(new byte[] {1, 2, 3}),
+                new Share.Counted(List.of(1L, 2L)),
                 new Share.Failed("Syntax error"),
                 new Share.Refused(Share.Reason.BUILDING, "not yet", PARTITIONS))) {
             byte[] bytes = encode(out -> Share.write(out, outcome));

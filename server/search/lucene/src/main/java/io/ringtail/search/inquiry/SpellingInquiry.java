@@ -1,0 +1,190 @@
+package io.ringtail.search.inquiry;
+
+import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.search.document.DocumentLayout;
+import io.ringtail.search.error.Allowance;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.search.expression.WorkMeter;
+import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.match.EditDistance;
+import io.ringtail.search.match.TermExpander;
+import io.ringtail.search.query.Criterion;
+import io.ringtail.search.query.ParsedQuery;
+import io.ringtail.search.query.QueryParser;
+import io.ringtail.search.query.TermPattern;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.schema.SchemaField;
+import io.ringtail.search.text.LowerCase;
+import io.ringtail.search.vector.RequestQuery;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.search.BooleanClause;
+import org.apache.lucene.search.BooleanQuery;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.MatchAllDocsQuery;
+import org.apache.lucene.search.Query;
+import org.apache.lucene.search.TermQuery;
+import org.apache.lucene.util.BytesRef;
+
+/**
+ * FT.SPELLCHECK: for each word of a query that no document has, the near words and the share of documents that have
+ * them. Immutable.
+ *
+ * <pre>
+ * answer = documents:i64 ((1 near:bytes documents:i64)... 0)...     for each word
+ * </pre>
+ */
+final class SpellingInquiry implements Inquiry {
+    private static final int WORD_BYTES_MAX = 256;
+
+    /** Of a near word in a map, beside its bytes. */
+    private static final int ENTRY_BYTES = 128;
+
+    private final SpellingOptions options;
+    private final ParsedQuery query;
+    private final Map<String, List<byte[]>> dictionaries;
+    private final Map<BytesRef, Criterion.Word> words = new LinkedHashMap<>();
+
+    SpellingInquiry(IndexDefinition definition, List<byte[]> arguments, Map<String, List<byte[]>> dictionaries) {
+        this.dictionaries = dictionaries;
+        options = SpellingOptions.parse(definition, arguments);
+        query = QueryParser.parse(arguments.getFirst(), options.query());
+        for (Criterion leaf : query.criterion().leaves(true)) {
+            if (leaf instanceof Criterion.Word word) {
+                if (word.word().length > WORD_BYTES_MAX) {
+                    throw new SearchException("A word to be checked may have at most " + WORD_BYTES_MAX + " bytes");
+                }
+                words.putIfAbsent(new BytesRef(word.word()), word);
+            }
+        }
+    }
+
+    @Override
+    public long timeoutMillis() {
+        return options.query().timeoutMillis();
+    }
+
+    @Override
+    public int fieldsNeeded() {
+        return query.fieldsNeeded();
+    }
+
+    @Override
+    public byte[] answer(LocalIndex index, Scope scope) throws IOException {
+        return index.read(snapshot -> {
+            Allowance allowance = scope.allowance();
+            AnswerWriter out = new AnswerWriter(allowance);
+            IndexSearcher searcher = snapshot.searcher();
+            Query inSlots = Objects.requireNonNullElse(snapshot.inSlots(scope.slots()), MatchAllDocsQuery.INSTANCE);
+            out.integer(searcher.count(inSlots));
+            TermExpander expander = new TermExpander(searcher.getIndexReader(), allowance, new WorkMeter(allowance));
+            for (Criterion.Word word : words.values()) {
+                Map<BytesRef, BooleanQuery.Builder> near = new TreeMap<>();
+                for (SchemaField field : word.fields()) {
+                    for (BytesRef term :
+                            expander.expand(field, new TermPattern.Fuzzy(word.word(), options.distance()))) {
+                        near.computeIfAbsent(term, _ -> new BooleanQuery.Builder())
+                                .add(
+                                        new TermQuery(new Term(DocumentLayout.valuesOf(field), term)),
+                                        BooleanClause.Occur.SHOULD);
+                    }
+                }
+                for (Map.Entry<BytesRef, BooleanQuery.Builder> each : near.entrySet()) {
+                    allowance.checkTime();
+                    out.optional(each.getKey().bytes);
+                    out.integer(searcher.count(new BooleanQuery.Builder()
+                            .add(RequestQuery.opaque(each.getValue().build()), BooleanClause.Occur.FILTER)
+                            .add(inSlots, BooleanClause.Occur.FILTER)
+                            .build()));
+                }
+                out.optional(null);
+            }
+            return out.finish();
+        });
+    }
+
+    @Override
+    public SearchResult combine(List<byte[]> answers, Allowance allowance) {
+        List<AnswerReader> nodes = answers.stream().map(AnswerReader::new).toList();
+        long documents =
+                Math.max(1, nodes.stream().mapToLong(AnswerReader::total).sum());
+        Set<BytesRef> excluded = wordsOf(options.excluded(), allowance);
+        Set<BytesRef> included = wordsOf(options.included(), allowance);
+        WorkMeter meter = new WorkMeter(allowance);
+        Map<BytesRef, Map<BytesRef, Long>> wrong = new LinkedHashMap<>();
+        for (BytesRef word : words.keySet()) {
+            Map<BytesRef, Long> near = new TreeMap<>();
+            for (AnswerReader in : nodes) {
+                for (byte[] term = in.optional(); term != null; term = in.optional()) {
+                    allowance.take(ENTRY_BYTES + term.length);
+                    near.merge(new BytesRef(term), in.total(), Long::sum);
+                }
+            }
+            near.values().removeIf(count -> count == 0);
+            if (!near.containsKey(word) && !excluded.contains(word)) {
+                EditDistance distance = new EditDistance(new TermPattern.Fuzzy(word.bytes, options.distance()));
+                for (BytesRef term : included) {
+                    meter.spend(distance.work(term));
+                    if (distance.compare(term) == EditDistance.NEAR) {
+                        allowance.take(ENTRY_BYTES);
+                        near.putIfAbsent(term, 0L);
+                    }
+                }
+                wrong.put(word, near);
+            }
+        }
+        nodes.forEach(AnswerReader::requireEnd);
+        return (SearchResult.Whole) reply -> write(wrong, documents, reply);
+    }
+
+    private Set<BytesRef> wordsOf(List<String> keys, Allowance allowance) {
+        Set<BytesRef> all = new HashSet<>();
+        for (String key : keys) {
+            for (byte[] word : dictionaries.getOrDefault(key, List.of())) {
+                allowance.take(ENTRY_BYTES + word.length);
+                all.add(new BytesRef(LowerCase.of(word)));
+            }
+        }
+        return all;
+    }
+
+    private static void write(Map<BytesRef, Map<BytesRef, Long>> wrong, long documents, ReplyWriter reply) {
+        boolean hasMaps = reply.protocolVersion() == 3;
+        if (hasMaps) {
+            reply.mapHeader(1);
+            reply.simpleString("results");
+            reply.mapHeader(wrong.size());
+        } else {
+            reply.arrayHeader(wrong.size());
+        }
+        wrong.forEach((word, near) -> {
+            if (!hasMaps) {
+                reply.arrayHeader(3);
+                reply.bulk("TERM");
+            }
+            reply.bulk(word.bytes);
+            reply.arrayHeader(near.size());
+            near.entrySet().stream()
+                    .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                    .forEachOrdered(each -> {
+                        double share = (double) each.getValue() / documents;
+                        reply.mapHeader(1);
+                        if (hasMaps) {
+                            reply.bulk(each.getKey().bytes);
+                            reply.doubleValue(share);
+                        } else {
+                            reply.doubleValue(share);
+                            reply.bulk(each.getKey().bytes);
+                        }
+                    });
+        });
+    }
+}

@@ -1,0 +1,31 @@
+package io.ringtail.search.query;
+
+import io.ringtail.search.error.SearchException;
+
+/** What SCORER names. Each is multiplied by the score of the document. */
+public enum Scoring {
+    BM25,
+    /** BM25, squeezed below 1 by tanh(score / 4). */
+    BM25_TANH,
+    /** The frequency of each word times its rarity. */
+    TFIDF,
+    /** The same, divided by the length of the field. */
+    TFIDF_DOCNORM,
+    /** The frequencies of the words. Of alternatives, only the best counts. */
+    DISMAX,
+    /** The score of the document alone. */
+    DOCSCORE;
+
+    static Scoring parse(String name) {
+        return switch (name) {
+            case "BM25", "BM25STD" -> BM25;
+            case "BM25STD.TANH" -> BM25_TANH;
+            case "TFIDF" -> TFIDF;
+            case "TFIDF.DOCNORM" -> TFIDF_DOCNORM;
+            case "DISMAX" -> DISMAX;
+            case "DOCSCORE" -> DOCSCORE;
+            case "BM25STD.NORM", "HAMMING" -> throw SearchException.unsupported("SCORER " + name);
+            default -> throw new SearchException("No such scorer " + name);
+        };
+    }
+}

@@ -1,0 +1,82 @@
+package io.ringtail.search.inquiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.search.index.IndexHome;
+import io.ringtail.search.schema.IndexDefinition;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+/** Excerpts, Chinese, spelling, scorers and the explanation of queries. */
+class SearchBoxTest {
+    @Test
+    void onlyTheWordsThatAQueryAsksOfAFieldAreTagged() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCHEMA a TEXT b AS c TEXT")) {
+            cluster.hash("k", "a `Dogs run, the dog of war` b war");
+            cluster.expect("""
+                SEARCH dog HIGHLIGHT TAGS ( ) -> [1 k [a (Dogs) run, the (dog) of war b war]]
+                SEARCH `@c:war ru* -cat` HIGHLIGHT TAGS ( ) -> [1 k [a Dogs (run), the dog of war b (war)]]
+                SEARCH `"dog war"` HIGHLIGHT TAGS ( ) -> [1 k [a Dogs run, the (dog) of (war) b war]]
+                SEARCH %wax% HIGHLIGHT FIELDS 1 c RETURN 1 c -> [1 k [c <b>war</b>]]
+                SEARCH run SUMMARIZE LEN 2 SEPARATOR | -> [1 k [a run, the| b war]]
+                SEARCH run SUMMARIZE FIELDS 1 x -> -Property `x` is not in schema
+                """);
+        }
+    }
+
+    @Test
+    void aSummaryHasTheBestPassagesInTheOrderOfTheText() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCHEMA a TEXT")) {
+            cluster.hash("k", "a `" + String.join(" distant words ", "", "1 x 1", "2 x 2", "3 x x 3", "") + "`");
+            cluster.expect("SEARCH x SUMMARIZE FRAGS 2 LEN 2 -> [1 k [a 1 x 1... 3 x x 3... ]]");
+        }
+    }
+
+    @Test
+    void chineseWordsAreFoundWithinSentences() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("LANGUAGE chinese SCHEMA a TEXT")) {
+            cluster.hash("k", "a 我在北京大学，学习Databases。");
+            cluster.hash("other", "a 南京的北边");
+            cluster.expectKeys("", "北京 -> k\n京 -> k other\n北京* -> k\ndatabase -> k\n京北 -> none");
+            assertThat(new String(
+                            cluster.run("SEARCH 大学 HIGHLIGHT").getBytes(StandardCharsets.ISO_8859_1),
+                            StandardCharsets.UTF_8))
+                    .contains("北京<b>大学</b>，学习");
+        }
+    }
+
+    @Test
+    void spellingCountsEachLiveDocumentOnce() throws IOException {
+        try (SampleCluster cluster = new SampleCluster(
+                IndexDefinition.parse("idx", SampleCluster.words("SCHEMA a TEXT b TEXT")), 3, IndexHome.inMemory())) {
+            cluster.hash("one", "a lorem b lorem");
+            cluster.hash("two", "a lorm");
+            cluster.expect("SPELLCHECK lorm -> []");
+            cluster.hash("two", "a valid");
+            cluster.expect("""
+                SPELLCHECK `lorm valid vlis` -> [[TERM lorm [[0.5 lorem]]] [TERM vlis []]]
+                SPELLCHECK vlis DISTANCE 2 -> [[TERM vlis [[0.5 valid]]]]
+                SPELLCHECK lorm TERMS INCLUDE slang -> [[TERM lorm [[0.5 lorem] [0 lore] [0 lorm]]]]
+                SPELLCHECK lorm TERMS EXCLUDE slang -> []
+                """);
+            cluster.protocolVersion = 3;
+            cluster.expect("SPELLCHECK lorm -> {results={lorm=[{lorem=0.5}]}}");
+        }
+    }
+
+    @Test
+    void scorersAreFollowedAndQueriesExplained() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCORE 0.5 SCHEMA a TEXT n NUMERIC")) {
+            cluster.hash("k", "a `x x x y`");
+            cluster.expect("""
+                SEARCH x|y NOCONTENT WITHSCORES SCORER DOCSCORE -> [1 k 0.5]
+                SEARCH x|y NOCONTENT WITHSCORES SCORER DISMAX -> [1 k 1.5]
+                SEARCH x|y NOCONTENT WITHSCORES SCORER TFIDF -> [1 k 2]
+                SEARCH x NOCONTENT WITHSCORES SCORER TFIDF.DOCNORM -> [1 k 0.375]
+                EXPLAIN * -> [<WILDCARD> ]
+                EXPLAIN `do* -@n:[1 2]` -> [INTERSECT {   WILDCARD{do*}   NOT {     NUMERIC {1 <= @n <= 2}   } } ]
+                """);
+        }
+    }
+}
