@@ -130,6 +130,7 @@ class SearchRulesTest {
     void aHashWithoutACountIsNotMissedWhileItIsReplaced() {
         String expiry = ";HPEXPIRE KEY 1 FIELDS 1 f0";
         assertThat(searchWhileAHeaderArrives(200, expiry, "EXISTS KEY")).startsWith("1 key");
+        assertThat(searchWhileAHeaderArrives(1100, expiry, "EXISTS KEY")).startsWith("1 key");
         assertThat(searchWhileAHeaderArrives(200, expiry, "HGET KEY f1")).startsWith("1 key");
     }
 
@@ -137,10 +138,14 @@ class SearchRulesTest {
     void aHashIsNotMissedWhileMostOfItsManyFieldsHaveArrived() {
         String most = IntStream.range(0, 1100).mapToObj(i -> " f" + i).collect(Collectors.joining("", "HMGET KEY", ""));
         assertThat(searchWhileAHeaderArrives(1100, "", most)).startsWith("1 key");
+        assertThat(searchWhileAHeaderArrives(1100, "", most, Flaw.PARTIAL_KEY_BELIEVED))
+                .isEqualTo("0");
     }
 
     private static String searchWhileAHeaderArrives(int fields, String then, String repair, Flaw... flaws) {
         try (Stage stage = Stage.withSearch(3, flaws)) {
+            IntStream.range(0, 3)
+                    .forEach(node -> stage.node(node).store().changeList().bytesMax(16 << 20));
             String key = stage.keysLedBy(0).getFirst();
             String write = IntStream.range(0, fields)
                     .mapToObj(i -> " f" + i + " " + "x".repeat(100))
@@ -160,11 +165,14 @@ class SearchRulesTest {
             // This read has to ask node 2, and repairs the header there.
             stage.lose((_, to, type) -> type == MessageType.CHANGES ? to == 1 : to == 0);
             assertThat(stage.ask(1, repair.replace("KEY", key))).matches("[1x ]+");
-            stage.pass(20);
+            stage.pass(250);
 
             stage.lose((_, to, type) -> to == 2 && (type == MessageType.PROPOSE || type == MessageType.WRITE));
             stage.cut(0, 2, false);
             stage.passUntil(found::isDone);
+            stage.lose((_, _, _) -> false);
+            stage.pass(SAVE_MILLIS);
+            assertThat(stage.insist(2, "HLEN " + key)).isEqualTo(stage.insist(0, "HLEN " + key));
             return found.join();
         }
     }

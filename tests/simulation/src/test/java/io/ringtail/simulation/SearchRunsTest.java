@@ -20,7 +20,7 @@ class SearchRunsTest {
 
     /** The seeds with which the flaws are found are among these, so they fail by their flaws alone. */
     @ParameterizedTest
-    @CsvSource({"1, 77, 84", "3, 1, 4", "5, 1, 1"})
+    @CsvSource({"1, 77, 84", "3, 1, 4", "3, 521, 521", "5, 1, 1"})
     void searchesAreFreshAndIndexesEqualTheirStores(int nodes, long firstSeed, long lastSeed) {
         SimulationOptions options = SEARCH.withNodes(nodes);
 

@@ -64,7 +64,7 @@ final class FieldCounts {
         FieldCount.Tally tally = count == null
                 ? null
                 : count.tally(versionOf(header), overlay.section().nowMillis());
-        if (Witnesses.ARE_ON && tally != null) {
+        if (Witnesses.ARE_ON && tally != null && !overlay.section().readsOneReplica()) {
             witness(overlay, key, header, tally);
         }
         return tally;
@@ -143,7 +143,7 @@ final class FieldCounts {
     private FieldCount.Tally count(Overlay overlay, Key key, Record header, Consumer<FieldCount> scan) {
         FieldCount count = new FieldCount(versionOf(header), overlay.section().nowMillis());
         // A scan that may miss fields must not answer for other clients.
-        if (overlay.source().gathersAll(key)) {
+        if (overlay.source().gathersAll(key) && !overlay.section().readsOneReplica()) {
             synchronized (this) {
                 isUsed = true;
                 counts.merge(

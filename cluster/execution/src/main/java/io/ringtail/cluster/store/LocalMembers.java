@@ -76,6 +76,11 @@ public final class LocalMembers {
 
     /** See {@link Source#gather}. */
     List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
+        if (section.readsOneReplica()) {
+            MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
+            int ignored = gather(key, header, fromHash, found, Integer.MAX_VALUE, Integer.MAX_VALUE);
+            return found.list;
+        }
         boolean within = exclusive.isHeldByCurrentThread();
         // Random members are not to be the same few again and again. One that is taken out is not known any more.
         boolean someWillDo = toChange || wanted == 1 || (within && foundAhead(key) != null);
@@ -266,6 +271,9 @@ public final class LocalMembers {
 
     /** See {@link Source#members}. */
     PausingCursor scan(Key key, Record header, long fromHash) {
+        if (section.readsOneReplica()) {
+            return source.members(key, header, fromHash);
+        }
         byte[][] all = known(key, header, Integer.MAX_VALUE);
         if (all != null) {
             return new NameCursor(key, Objects.requireNonNull(header.collectionType()), all, null, fromHash);

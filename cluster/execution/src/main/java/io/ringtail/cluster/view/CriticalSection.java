@@ -34,6 +34,7 @@ public final class CriticalSection implements Patience {
     public static final int REPEATED_MAX = 8;
 
     private final boolean mayBlock;
+    private boolean readsOneReplica;
     private final SectionLock lock;
     private final WallClock clock;
     private final StoppedClocks clocks;
@@ -286,5 +287,17 @@ public final class CriticalSection implements Patience {
             // The command meets it, too, and is answered so.
             timesRepeated = REPEATED_MAX;
         }
+    }
+
+    /**
+     * Whether the thread reads the store as a single node does, although other replicas may have more. Elements may
+     * then arrive without a new header, so nothing that a scan finds is kept.
+     */
+    public boolean readsOneReplica() {
+        return readsOneReplica;
+    }
+
+    public void readsOneReplica(boolean isSo) {
+        readsOneReplica = isSo;
     }
 }

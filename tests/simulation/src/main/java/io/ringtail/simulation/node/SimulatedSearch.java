@@ -151,7 +151,7 @@ final class SimulatedSearch {
         String path = Objects.requireNonNull(index.definition().field(field)).identifier();
         Selection selection = new Selection(false, List.of(path));
         Set<String> documents = new TreeSet<>();
-        try (KeyReaders readers = new KeyReaders(node.local(), Integer.MAX_VALUE);
+        try (KeyReaders readers = new KeyReaders(node, Integer.MAX_VALUE);
                 KeyReader reader = readers.borrow();
                 StoreSession session = node.store().session();
                 RecordCursor cursor = session.scanVersions(0, -1)) {

@@ -68,7 +68,7 @@ public final class NodeSearch {
         MemoryBudget memory = services.data().memory();
         Placements placements = new Placements();
         indexes = new Indexes(node);
-        readers = new KeyReaders(node.local(), memory.valueBytesMax());
+        readers = new KeyReaders(node, memory.valueBytesMax());
         indexer = setup.indexer == null
                 ? null
                 : new Indexer(node, loop, indexes, readers, services.indexing(), setup.indexer);

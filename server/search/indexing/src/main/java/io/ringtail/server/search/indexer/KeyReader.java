@@ -80,6 +80,11 @@ public final class KeyReader implements AutoCloseable {
         documents = new DocumentReader(call);
     }
 
+    /** A replica may have only some fields of a hash. What is found must then not be kept for later reads. */
+    void readsOneReplica(boolean isSo) {
+        execution.overlay.section().readsOneReplica(isSo);
+    }
+
     public static byte[] idOf(Key key) {
         return DocumentId.of(key.token(), key.bytes(), key.userKeyOffset(), key.userKeySize());
     }
