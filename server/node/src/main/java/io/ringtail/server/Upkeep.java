@@ -14,6 +14,7 @@ import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.feed.FeedCommands;
 import io.ringtail.server.health.Health;
+import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.net.Listener;
 import io.ringtail.server.orphan.CollectCommand;
 import io.ringtail.server.orphan.OrphanCollector;
@@ -59,7 +60,7 @@ final class Upkeep {
         CheckpointCommand.register(services.table());
         SearchCommands.register(services.table(), () -> searchOf(services));
         FeedCommands.register(services.table(), () -> outflowOf(services).feeds());
-        PsyncCommands.register(services, () -> outflowOf(services).followers());
+        PsyncCommands.register(services.table(), () -> outflowOf(services).followers());
     }
 
     private Outflow outflowOf(Services services) {
@@ -82,7 +83,7 @@ final class Upkeep {
             outflow = Outflow.of(services, cluster.node(), survey, listener.ownCommands());
             ofNode = new OfNode(
                     new Reporter(services, cluster, survey),
-                    new Evictor(services, cluster.node(), survey, listener.ownCommands()),
+                    new Evictor(services, cluster.node(), survey, listener.ownCommands(), ThreadHost.SYSTEM),
                     new OrphanCollector(cluster.node(), listener.ownCommands()),
                     new Checkpointer(cluster.node().wantedCheckpoints(), listener.ownCommands()));
             if (services.configuration().differs(Settings.SENTINEL_PORT)) {

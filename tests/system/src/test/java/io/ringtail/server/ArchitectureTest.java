@@ -954,6 +954,9 @@ class ArchitectureTest {
             Map.entry(
                     "server.changes",
                     List.of(
+                            "cluster.scan",
+                            "engine.tree",
+                            "server.collection",
                             "cluster.changes",
                             "cluster.clock",
                             "cluster.collection",
@@ -984,6 +987,7 @@ class ArchitectureTest {
             Map.entry(
                     "server.feed",
                     List.of(
+                            "server.config",
                             "cluster.collection",
                             "cluster.execution",
                             "cluster.flaw",

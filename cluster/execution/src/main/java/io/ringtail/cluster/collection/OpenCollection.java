@@ -305,7 +305,8 @@ public final class OpenCollection {
         }
     }
 
-    private void visit(PausingCursor cursor, Visitor visitor) {
+    /** Shows the element at which a {@link #scan} stands. */
+    public void visit(PausingCursor cursor, Visitor visitor) {
         Key at = cursor.key();
         int offset = MemberKeys.memberOffset(at);
         Record record = header.withoutVoidCounts(cursor.record());

@@ -219,6 +219,11 @@ public abstract class OpenTree {
         return type;
     }
 
+    /** The entries as they are stored. Only to be read. */
+    public final Tree entries() {
+        return tree;
+    }
+
     /** How many elements it has. */
     public abstract long size();
 

@@ -210,6 +210,12 @@ public enum Flaw {
     /** A node keeps the resident trees that it had while it was alone, and uses them when it is alone again. */
     TREE_OUTLIVES_PARTITION,
 
+    /** A large key that changes while it is compared for a follower is not compared again. */
+    CHANGE_DURING_PASS_FORGOTTEN,
+
+    /** A node takes the size of a keyspace from its own replicas alone. */
+    QUOTA_OF_OWN_REPLICAS,
+
     /** A follower accepts what its leader has made of its own store, although the follower holds a weak write. */
     TRUSTED_READ_UNCONFIRMED,
     /** After a loss, a mere majority of the surviving replicas is a quorum. */

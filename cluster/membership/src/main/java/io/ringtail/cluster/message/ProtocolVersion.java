@@ -134,6 +134,9 @@ public final class ProtocolVersion {
     /** From which on a replica passes proposals and handed-over partitions on within its data center. */
     public static final int DELEGATES = 14;
 
+    /** From which on a node answers {@code RT.ELEMENTS}, and pauses its writers for a switch-over. */
+    public static final int ELEMENT_RANGES = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -34,6 +34,9 @@ final class Leaf extends Node {
     /** Whether some entry may have a value in a block or in a record. */
     boolean mayHaveLargeValues;
 
+    /** See {@link Tree#cachedDigest}. 0 if it is not known; each change of the entries resets it. */
+    long digest;
+
     private long block;
     private Region region;
     private int capacity;
@@ -192,6 +195,7 @@ final class Leaf extends Node {
 
     /** The caller has seen to {@link #hasRoom}. */
     void insert(int index, byte[] entry, int offset, int size, TreeMemory memory) {
+        digest = 0;
         entriesOffset -= size;
         region.write((long) base() + entriesOffset, entry, offset, size);
         moveSlots(index, 1, memory);
@@ -203,6 +207,7 @@ final class Leaf extends Node {
 
     /** Writes over an entry of the same size. */
     void overwrite(int index, byte[] entry, int offset, int size) {
+        digest = 0;
         region.write(offsetOf(index), entry, offset, size);
         noteValue(entry, offset);
     }
@@ -220,6 +225,7 @@ final class Leaf extends Node {
      * @param taken gets the removed entries, unless it is null
      */
     void sweep(int from, ScoreRange scores, @Nullable EntryBytes taken, TreeMemory memory) {
+        digest = 0;
         byte[] image = image(memory);
         EntryBytes slots = memory.slots.clear();
         for (int index = from; index < count; index++) {
@@ -240,6 +246,7 @@ final class Leaf extends Node {
     }
 
     void remove(int from, int to, TreeMemory memory) {
+        digest = 0;
         for (int index = from; index < to; index++) {
             usedBytes -= SLOT_SIZE + sizeOf(index);
         }
@@ -273,6 +280,7 @@ final class Leaf extends Node {
     }
 
     private Region fill(byte[] bytes, int from, int to, int capacityMin, TreeMemory memory) {
+        digest = 0;
         int found = 0;
         for (int at = from; at < to; at += Entries.size(Entries.head(bytes, at))) {
             found++;

@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,9 @@ public final class ResidentCursor<T> extends Tree {
     /** A range of more entries than a leaf can have is left to a {@link Removal}. */
     private static final int ENTRY_BYTES_MIN = Entries.HEAD_SIZE + Entries.VERSION_SIZE;
 
+    /** What one command may hash for digests. */
+    private static final int HASHED_BYTES_MAX = 256 << 10;
+
     private final TreeJournal<T> journal;
     private final PageReader pages;
     private final Meter meter;
@@ -44,6 +49,7 @@ public final class ResidentCursor<T> extends Tree {
 
     private long hlc;
     private boolean isEmptied;
+    private long hashedBytes;
 
     private @Nullable Leaf leaf;
     private int index;
@@ -74,6 +80,7 @@ public final class ResidentCursor<T> extends Tree {
         tree = of;
         hlc = changeHlc;
         isEmptied = false;
+        hashedBytes = 0;
         leafRank = -1;
     }
 
@@ -189,6 +196,29 @@ public final class ResidentCursor<T> extends Tree {
         leaf = (Leaf) node;
         leafRank = first;
         moveCount = of.moveCount;
+    }
+
+    @Override
+    public OptionalLong cachedDigest(long from, long to, ToLongFunction<Tree> hash) {
+        long sum = 0;
+        for (long rank = from, end; rank < to; rank = end) {
+            seek(rank);
+            end = Math.min(to, leafRank + leaf().count);
+            boolean isWhole = end - rank == leaf().count;
+            long part = isWhole ? leaf().digest : 0;
+            for (long each = part == 0 ? rank : end; each < end; each++) {
+                hashedBytes += seek(each).entrySize();
+                if (hashedBytes > HASHED_BYTES_MAX) {
+                    return OptionalLong.empty();
+                }
+                part += hash.applyAsLong(this);
+            }
+            if (isWhole) {
+                leaf().digest = part;
+            }
+            sum += part;
+        }
+        return OptionalLong.of(sum);
     }
 
     private long currentRank() {

@@ -1,6 +1,8 @@
 package io.ringtail.engine.tree;
 
 import java.util.Arrays;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 
 /**
  * A sorted map of bytes to bytes with ranks: what lists, sorted sets and streams are made of. It is either a
@@ -38,6 +40,16 @@ public abstract class Tree {
 
     /** Moves to the entry of a rank in {@code [0, count())}. */
     public abstract Tree seek(long rank);
+
+    /**
+     * The sum of the hashes of the entries {@code [from, to)}, if the tree can tell it with little work. It moves to any
+     * entry.
+     *
+     * @param hash of the current entry. Sums are cached, so all callers must give an entry the same hash
+     */
+    public OptionalLong cachedDigest(long from, long to, ToLongFunction<Tree> hash) {
+        return OptionalLong.empty();
+    }
 
     // ---- the entry that it stands at
 

@@ -3,9 +3,7 @@ package io.ringtail.server.loop;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,32 +21,38 @@ public final class Chore implements AutoCloseable {
 
     private final String name;
     private final LongSupplier step;
-    private volatile boolean isClosed;
+    private final ThreadHost threads;
+    private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
     /** Guarded by {@code this}. */
-    private @Nullable Thread thread;
+    private CompletableFuture<?> thread = CompletableFuture.completedFuture(true);
 
     /** @param step returns the milliseconds until the next step, or {@link #DONE} */
     public Chore(String name, LongSupplier step) {
+        this(ThreadHost.SYSTEM, name, step);
+    }
+
+    public Chore(ThreadHost threads, String name, LongSupplier step) {
+        this.threads = threads;
         this.name = name;
         this.step = step;
     }
 
     /** Begins, unless it is at work. */
     public synchronized void wake() {
-        if (!isClosed && (thread == null || !thread.isAlive())) {
-            thread = NodeThreads.start(name, this::run);
+        if (!isClosed() && thread.isDone()) {
+            thread = threads.start(name, this::run);
         }
     }
 
     /** A step that sees this may end with a {@link CancellationException}. */
     public boolean isClosed() {
-        return isClosed;
+        return closing.isDone();
     }
 
     /** For a step: waits for a result that may never come once the server stops. */
     public <T> T await(CompletableFuture<T> result) {
-        while (!result.thenApply(_ -> true).completeOnTimeout(false, LOOK_MILLIS, TimeUnit.MILLISECONDS).join()) {
-            if (isClosed) {
+        while (!threads.await(result, TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS))) {
+            if (isClosed()) {
                 throw new CancellationException();
             }
         }
@@ -57,11 +61,8 @@ public final class Chore implements AutoCloseable {
 
     private void run() {
         long restMillis;
-        while (!isClosed && (restMillis = tryStep()) != DONE) {
-            long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(restMillis);
-            while (!isClosed && endNanos - System.nanoTime() > 0) {
-                LockSupport.parkNanos(endNanos - System.nanoTime());
-            }
+        while (!isClosed() && (restMillis = tryStep()) != DONE) {
+            boolean ignored = threads.await(closing, TimeUnit.MILLISECONDS.toNanos(restMillis));
         }
     }
 
@@ -79,18 +80,11 @@ public final class Chore implements AutoCloseable {
     /** Waits for the end of the current step. */
     @Override
     public void close() {
-        Thread last;
+        CompletableFuture<?> last;
         synchronized (this) {
-            isClosed = true;
+            closing.complete(true);
             last = thread;
         }
-        if (last != null) {
-            LockSupport.unpark(last);
-            try {
-                last.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        var _ = last.join();
     }
 }

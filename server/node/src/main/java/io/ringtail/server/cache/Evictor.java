@@ -12,6 +12,7 @@ import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.Chore;
+import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.metrics.Metrics;
 import io.ringtail.server.metrics.RecentUse;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,8 @@ public final class Evictor implements AutoCloseable {
     private final CacheUse use;
     private final QuotaUse quotaUse;
     private final KeySizes sizes;
-    private final Chore chore = new Chore("eviction", this::round);
+    private final Chore chore;
+    private final ThreadHost threads;
     private final Map<String, Measurement> measured = new HashMap<>();
     private @Nullable Basis basis;
     private long firstExpiryMillis;
@@ -68,16 +70,20 @@ public final class Evictor implements AutoCloseable {
     private long walkedKeys;
     private long roundChangeCount;
     private long roundEpoch;
-    private long dueNanos = System.nanoTime();
-    private long dueOverQuotaNanos = dueNanos;
+    private long dueNanos;
+    private long dueOverQuotaNanos;
 
-    public Evictor(Services services, ClusterNode node, Survey survey, OwnCommands commands) {
+    public Evictor(Services services, ClusterNode node, Survey survey, OwnCommands commands, ThreadHost threads) {
+        this.threads = threads;
+        chore = new Chore(threads, "eviction", this::round);
+        dueNanos = threads.nanoTime();
+        dueOverQuotaNanos = dueNanos;
         this.services = services;
         this.node = node;
         this.commands = commands;
         metrics = services.metrics();
         use = new CacheUse(metrics, survey);
-        quotaUse = new QuotaUse(node, survey, services.quotas());
+        quotaUse = new QuotaUse(node, survey, services.quotas(), threads);
         sizes = node.keySizes();
     }
 
@@ -114,21 +120,21 @@ public final class Evictor implements AutoCloseable {
             return metrics.recentUse == null ? Chore.DONE : LOOK_MILLIS;
         }
         if (isDue(share)) {
-            long startNanos = System.nanoTime();
+            long startNanos = threads.nanoTime();
             roundChangeCount = sizes.changeCount();
             roundEpoch = share.ring().epoch();
             measure(share, caches);
-            long tookNanos = System.nanoTime() - startNanos;
-            dueOverQuotaNanos = tookNanos * REST_WHEN_FULL + System.nanoTime();
-            dueNanos = tookNanos * evict(share) + System.nanoTime();
+            long tookNanos = threads.nanoTime() - startNanos;
+            dueOverQuotaNanos = tookNanos * REST_WHEN_FULL + threads.nanoTime();
+            dueNanos = tookNanos * evict(share) + threads.nanoTime();
         }
         return LOOK_MILLIS;
     }
 
     /** Many writes end a rest: they may fill a cache, and a walk costs little beside them. */
     private boolean isDue(OwnShare share) {
-        return System.nanoTime() - dueNanos >= 0
-                || (services.quotas().isAnyExceeded() && System.nanoTime() - dueOverQuotaNanos >= 0)
+        return threads.nanoTime() - dueNanos >= 0
+                || (services.quotas().isAnyExceeded() && threads.nanoTime() - dueOverQuotaNanos >= 0)
                 || share.ring().epoch() != roundEpoch
                 || sizes.changeCount() - roundChangeCount > Math.max(MANY_CHANGES_MIN, walkedKeys);
     }
@@ -145,7 +151,7 @@ public final class Evictor implements AutoCloseable {
         long bytes =
                 Math.min(services.configuration().number(Settings.MEMORY_LIMIT), Runtime.getRuntime().maxMemory() * 2);
         RecentUse known = metrics.recentUse;
-        RecentUse table = known == null ? new RecentUse(bytes / TABLE_SHARE, System.nanoTime()) : known;
+        RecentUse table = known == null ? new RecentUse(bytes / TABLE_SHARE, threads.nanoTime()) : known;
         table.follow(prefixes);
         metrics.recentUse = table;
     }

@@ -1,11 +1,13 @@
 package io.ringtail.server.cache;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.server.command.service.Quotas;
 import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.loop.Chore;
+import io.ringtail.server.loop.ThreadHost;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,13 +25,14 @@ final class QuotaUse implements AutoCloseable {
     private final ClusterNode node;
     private final Survey survey;
     private final Quotas quotas;
-    private final Chore chore = new Chore("quotas", this::ask);
+    private final Chore chore;
     /** Confined to the chore's thread. */
     private Map<String, PartitionSizes> agreed = Map.of();
 
     private volatile Map<String, byte[]> ownReports = Map.of();
 
-    QuotaUse(ClusterNode node, Survey survey, Quotas quotas) {
+    QuotaUse(ClusterNode node, Survey survey, Quotas quotas, ThreadHost threads) {
+        chore = new Chore(threads, "quotas", this::ask);
         this.node = node;
         this.survey = survey;
         this.quotas = quotas;
@@ -77,6 +80,9 @@ final class QuotaUse implements AutoCloseable {
         byte[] question = prefix.getBytes(StandardCharsets.UTF_8);
         List<byte[]> reports = new ArrayList<>(
                 chore.await(survey.ask(Survey.Subject.QUOTA_BYTES, question)).values());
+        if (node.options().flaws().contains(Flaw.QUOTA_OF_OWN_REPLICAS)) {
+            reports.clear();
+        }
         reports.add(ownReport(prefix));
         return reports;
     }

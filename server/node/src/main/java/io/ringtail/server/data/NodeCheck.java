@@ -75,6 +75,9 @@ public final class NodeCheck {
             read("users", id -> NodeFile.users(files, directory, id).read());
             read("peers", id -> NodeFile.peers(files, directory, id).read());
             read("functions", id -> NodeFile.functions(files, directory, id).read());
+            read(
+                    "psync-settings",
+                    id -> NodeFile.followerSettings(files, directory, id).read());
             read("last-backup", id -> NodeFile.lastBackup(files, directory, id).read());
             if (!readNames.isEmpty()) {
                 report.say(directory + ": " + String.join(", ", readNames));

@@ -50,6 +50,10 @@ public record NodeFile(FileSystem files, Path directory, long nodeId, String nam
         return new NodeFile(files, directory, nodeId, "search-followed", "RFOL", false);
     }
 
+    public static NodeFile followerSettings(FileSystem files, Path directory, long nodeId) {
+        return new NodeFile(files, directory, nodeId, "psync-settings", "RPSY", false);
+    }
+
     static NodeFile peers(FileSystem files, Path directory, long nodeId) {
         return new NodeFile(files, directory, nodeId, "peers", "RPEE", true);
     }

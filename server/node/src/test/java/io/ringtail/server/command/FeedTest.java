@@ -217,4 +217,18 @@ class FeedTest {
             await(client, "XRANGE s " + (expiredMillis - 1_000) + " +", "k{1}");
         }
     }
+
+    @Test
+    void aStreamIsBoundedInBytes(@TempDir Path directory) throws IOException {
+        try (LocalCluster alone = LocalCluster.start(directory, 1, "feed-bytes-max", "1mb")) {
+            RespSocket client =
+                    clients.open(alone.port(0), "RT.FEED CREATE f PREFIX k STREAM s", "XGROUP CREATE s g 0");
+            for (int i = 0; i < 60; i++) {
+                run(client, "SET k" + i + " " + "x".repeat(60_000));
+            }
+            await(client, "RT.FEED LIST", "\"waiting\"");
+            run(client, "XGROUP SETID s g 99999999999999");
+            await(client, "XLEN s", ":17");
+        }
+    }
 }

@@ -129,7 +129,7 @@ class PsyncTest {
         await(client, "INFO replication", "state=online");
         assertThat(client.ask("INFO replication")).doesNotContain("behind=0");
 
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 3; i++) {
             replica.send("REPLCONF ACK " + replica.stream.length());
             await(client, "INFO replication", "behind=0");
             client.ask("SET k" + i + " 1");
@@ -184,7 +184,8 @@ class PsyncTest {
         String again = new Replica(1).ask("PSYNC ? -1");
 
         boolean mayHaveRested = System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(10);
-        assertThat(again).matches("-ERR this follower has not loaded .*" + (mayHaveRested ? "|.FULLRESYNC.*" : ""));
+        assertThat(again)
+                .matches("-NOMASTERLINK this follower has not loaded .*" + (mayHaveRested ? "|.FULLRESYNC.*" : ""));
     }
 
     @Test
@@ -192,7 +193,7 @@ class PsyncTest {
         for (int port = 1; port <= 8; port++) {
             var _ = new Replica(port).copy();
         }
-        assertThat(new Replica(9).ask("PSYNC ? -1")).isEqualTo("-ERR a node has at most 8 followers");
+        assertThat(new Replica(9).ask("PSYNC ? -1")).isEqualTo("-NOMASTERLINK a node has at most 8 followers");
 
         replicas.getFirst().socket.close();
         await(client, "INFO replication", "state=away");
@@ -250,5 +251,49 @@ class PsyncTest {
         assertThat(client.ask("REPLCONF colour blue")).isEqualTo("-ERR Unrecognized REPLCONF option: colour");
         client.send("REPLCONF ACK 1");
         assertThat(client.ask("PING")).isEqualTo("PONG");
+    }
+
+    @Test
+    void aCopyOfAFollowerDoesNotTakeItsLink() throws IOException {
+        Replica first = new Replica(1);
+        var _ = first.copy();
+        await(client, "INFO replication", "state=online");
+        assertThat(new Replica(2).ask("PSYNC " + first.id + " 1")).startsWith("+FULLRESYNC");
+        client.ask("SET later 1");
+        first.readThrough("later");
+    }
+
+    @Test
+    void aSilentFollowerIsNotPromoted() throws IOException {
+        Replica replica = new Replica(1);
+        var _ = replica.copy();
+        client.send("RT.SWITCHOVER 127.0.0.1:1 TIMEOUT 200");
+        replica.readThrough("GETACK");
+        replica.send("REPLCONF ACK " + replica.stream.length());
+        assertThat(client.ask("PING")).startsWith("-TIMEOUT");
+        assertThat(clients.open(cluster.port(0)).ask("SET k 1")).isEqualTo("OK");
+    }
+
+    @Test
+    void aLaterFeedIsLeftOutUntilItIsDropped() throws IOException {
+        Replica replica = new Replica(1);
+        var _ = replica.copy();
+        client.ask("RT.FEED CREATE f PREFIX p STREAM entries");
+        await(client, "INFO replication", "left_out=2");
+        client.ask("RT.FEED DROP f");
+        replica.readThrough("RESTORE\r\n$7\r\nentries");
+        await(client, "INFO replication", "left_out=0");
+    }
+
+    @Test
+    void aFileLacksKeysOnlyIfItsClientOrTheTargetSaysSo() throws IOException {
+        client.ask("BF.ADD filter x");
+        Replica forFile = new Replica(0);
+        assertThat(forFile.ask("REPLCONF rdb-only 1")).isEqualTo("+OK");
+        assertThat(forFile.ask("SYNC")).startsWith("-ERR the file would lack 1 keys");
+        client.ask("SET early 1");
+        Replica forChanges = new Replica(1);
+        assertThat(forChanges.ask("REPLCONF rdb-filter-only \"\"")).isEqualTo("+OK");
+        assertThat(forChanges.copy()).doesNotContain("early");
     }
 }

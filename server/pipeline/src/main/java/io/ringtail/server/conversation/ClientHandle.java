@@ -185,6 +185,11 @@ final class ClientHandle implements Connection {
         return unsent;
     }
 
+    @Override
+    public CompletableFuture<Boolean> isAtRest() {
+        return CompletableFuture.supplyAsync(pipeline::isAtRest, loop.turns::execute);
+    }
+
     private void pushHere(byte[] encoded) {
         if (!takesPushes()) {
             return;

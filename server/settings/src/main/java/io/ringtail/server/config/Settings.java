@@ -407,6 +407,11 @@ public final class Settings {
             SettingType.bytes(1 << 20, 1L << 50),
             Long.toString(GIB),
             "bytes of names of changed keys that a node keeps for search indexes, feeds and followers");
+    public static final Setting FEED_BYTES_MAX = changeable(
+            "feed-bytes-max",
+            SettingType.bytes(1 << 20, 1L << 50),
+            Long.toString(GIB / 4),
+            "bytes of a feed's stream beyond which acknowledged entries are trimmed");
     public static final Setting PSYNC_TARGET = changeable(
             "psync-target",
             SettingType.server(),

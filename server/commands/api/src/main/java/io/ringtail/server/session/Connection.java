@@ -45,6 +45,11 @@ public interface Connection {
         return CompletableFuture.completedFuture(outputBytes());
     }
 
+    /** Completes with whether none of its commands is under way, other than one that is paused or blocked. */
+    default CompletableFuture<Boolean> isAtRest() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     /** Looks again at a request that was postponed. */
     void resume();
 

@@ -167,6 +167,9 @@ public final class ChangeReader {
                 }
             }
         }
+        feedKeys.takeReleased().stream()
+                .filter(wanted.test().and(key -> !feedKeys.has(key)))
+                .forEach(key -> NameMessages.add(byKey, new ChangedName(key, false, 0)));
         byKey.values().stream()
                 .sorted(Comparator.comparingInt(name -> name.key().database()))
                 .forEach(unread::add);

@@ -7,14 +7,18 @@ import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.collection.OpenStream;
+import io.ringtail.server.collection.StreamId;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.data.SerializationCommands;
 import io.ringtail.server.command.data.WholeTrees;
 import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.command.dump.StreamPages;
 import io.ringtail.server.command.json.DocumentReader;
 import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.session.WatchedKey;
@@ -68,6 +72,35 @@ public final class StateCommand {
                         "O(N), N bytes of a small value",
                         "Reads a key for a feed or a follower.",
                         "key <DUMP|ENTRY>");
+        ElementsCommand.register(table);
+        table.addRead("rt.streampage", 3, StateCommand::streamPage)
+                .flags(CommandFlag.WALKS, CommandFlag.NOSCRIPT)
+                .docs("ringtail", "0.5.0", "O(N), N bytes of a page", "Dumps a part of a large stream.", "key cursor");
+    }
+
+    /** A cursor is the id of the next entry in 16 bytes. It is empty at the beginning and at the end. */
+    private static void streamPage(Call call) {
+        OpenStream stream = call.trees().stream();
+        StreamId from = StreamId.read(Arrays.copyOf(call.bytes(2), StreamId.SIZE), 0);
+        if (!call.open(stream, 1, OpenTree.Purpose.READ) || stream.lastId().isBefore(from)) {
+            call.reply().nullBulk();
+            return;
+        }
+        long first = stream.countBefore(from);
+        long end = StreamPages.endOfPage(stream, first);
+        byte[] payload = StreamPages.dump(stream, first, end);
+        byte[] cursor = end == stream.size()
+                ? new byte[0]
+                : stream.idAt(end).writeTo(new EntryBytes()).copy();
+        call.reply().arrayHeader(2);
+        call.reply().bulk(cursor);
+        call.reply().bulk(payload);
+    }
+
+    /** Of the record that the call has just read. */
+    static long versionOf(Call call) {
+        return 31 * WatchedKey.versionOf(call.record(), call.data())
+                + call.record().expiryHlc();
     }
 
     static Request request(Key key, Form form) {
@@ -102,7 +135,7 @@ public final class StateCommand {
         }
         CollectionType type = record.collectionType();
         long expireAtMillis = record.expireAtMillis();
-        long version = 31 * WatchedKey.versionOf(record, call.data()) + record.expiryHlc();
+        long version = versionOf(call);
         List<byte[]> content = form == Form.DUMP ? dump(call, key, type) : entry(call, key, type);
         call.reply().arrayHeader(HEAD_PARTS + content.size());
         call.reply().simpleString(type == null ? "string" : type.title());

@@ -45,6 +45,9 @@ final class FeedRun {
     /** Bounds the time of one trim. */
     private static final int TRIMMED_MAX = 4_000;
 
+    /** A run asks for the size of the stream that it finds, if entries of this size could exceed the limit. */
+    private static final int ENTRY_BYTES = 64 << 10;
+
     enum State {
         STARTING,
         COPYING,
@@ -57,6 +60,7 @@ final class FeedRun {
     private final Feeds.Parts parts;
     private final Loop loop;
     private final StateReads reads;
+    private final StreamBytes sizes = new StreamBytes();
     private final Consumer<String> failed;
     private volatile State state = State.STARTING;
     private volatile long coveredNanos;
@@ -112,8 +116,20 @@ final class FeedRun {
                     WantedKeys wanted = new WantedKeys(feed.database(), feed.database(), feed.prefix(), feed.id());
                     ChangeReader reader =
                             new ChangeReader(parts.messages(), reads, wanted, stored == null ? null : stored.reader());
-                    makeRoom(reader, number(replies.get(1)), 0);
+                    measure(reader, number(replies.get(1)));
                 });
+    }
+
+    private void measure(ChangeReader reader, long length) {
+        long bytesMax = parts.bytesMax().getAsLong();
+        if (length < bytesMax / ENTRY_BYTES) {
+            makeRoom(reader, length, 0);
+            return;
+        }
+        run(List.of(words("memory", "usage", feed.stream())), replies -> {
+            sizes.add(length, replies.getFirst() instanceof Reply.Int(long bytes) ? bytes : 0, bytesMax);
+            makeRoom(reader, length, 0);
+        });
     }
 
     private void next(ChangeReader reader) {
@@ -152,6 +168,11 @@ final class FeedRun {
                     && feed.stage() == FeedEntry.Stage.BEGUN) {
                 LOG.warn("the feed {} may have missed changes, so it is reset and sends all keys again", feed.name());
             }
+            long bytes = entries.stream()
+                    .flatMap(List::stream)
+                    .mapToLong(word -> 1L + word.length)
+                    .sum();
+            sizes.add(entries.size(), bytes, parts.bytesMax().getAsLong());
             former = encoded;
             stored = next;
             storedNanos = loop.nanoTime();
@@ -170,19 +191,25 @@ final class FeedRun {
 
     /** Only what all groups have acknowledged is trimmed. Without a group that would be every entry, so none is. */
     private void makeRoom(ChangeReader reader, long length, int pauseMillis) {
-        if (stored == null || length <= feed.lengthMax() + feed.lengthMax() / 100) {
+        long bytesMax = parts.bytesMax().getAsLong();
+        sizes.trimmedTo(length);
+        if (stored == null
+                || (length <= feed.lengthMax() + feed.lengthMax() / 100
+                        && sizes.bytes() <= bytesMax + bytesMax / 100)) {
             next(reader);
             return;
         }
         run(List.of(words("xinfo", "groups", feed.stream())), groups -> {
             boolean hasGroups = !((Reply.Array) groups.getFirst()).elements().isEmpty();
-            String kept = Long.toString(Math.max(feed.lengthMax(), length - TRIMMED_MAX));
+            long lengthMax = Math.min(feed.lengthMax(), sizes.countWithin(bytesMax));
+            String kept = Long.toString(Math.max(lengthMax, length - TRIMMED_MAX));
             Request count = words("xlen", feed.stream());
             run(
                     hasGroups ? List.of(words("xtrim", feed.stream(), "maxlen", kept, "acked"), count) : List.of(count),
                     replies -> {
                         long left = number(replies.getLast());
-                        if (left / 2 < feed.lengthMax()) {
+                        sizes.trimmedTo(left);
+                        if (left / 2 < feed.lengthMax() && sizes.bytes() / 2 < bytesMax) {
                             next(reader);
                         } else {
                             state = State.WAITING;

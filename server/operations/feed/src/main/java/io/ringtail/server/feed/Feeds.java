@@ -10,6 +10,7 @@ import io.ringtail.server.changes.NameMessages;
 import io.ringtail.server.command.service.ChangeReaders.FeedFigures;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
+import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ public final class Feeds {
     private static final long FAILURE_SHOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What a run works with. */
-    record Parts(ClusterNode node, Loop loop, NameMessages messages, OwnCommands own) {}
+    record Parts(ClusterNode node, Loop loop, NameMessages messages, OwnCommands own, LongSupplier bytesMax) {}
 
     /** One feed at this node, over all its runs. */
     private static final class Running {
@@ -61,7 +63,12 @@ public final class Feeds {
     public Feeds(Services services, ClusterNode node, NameMessages messages, OwnCommands own, Survey survey) {
         listing = new FeedListing(node, survey, this::figures);
         links = node.dataLoops().getFirst();
-        parts = new Parts(node, links.loop(), messages, own);
+        parts = new Parts(
+                node,
+                links.loop(),
+                messages,
+                own,
+                () -> services.configuration().number(Settings.FEED_BYTES_MAX));
         services.readers().tellFeeds(this::figures);
         node.catalog().whenChanged(() -> {
             if (!node.catalog().current().feeds().isEmpty() || !byId.isEmpty()) {

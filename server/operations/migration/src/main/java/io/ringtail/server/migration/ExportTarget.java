@@ -10,10 +10,15 @@ import org.jspecify.annotations.Nullable;
  * What the server that is to load an export can read. Immutable.
  *
  * @param backLength null if it is not known
+ * @param hasActiveTimes whether it reads when the consumers of a stream were last active
  * @param hasStreamsOfRedis88 whether it reads the state of {@code IDMP} and {@code XNACK}
  */
 public record ExportTarget(
-        @Nullable BackLength backLength, FieldExpiry fieldExpiry, boolean hasStreamsOfRedis88, boolean isRingtail) {
+        @Nullable BackLength backLength,
+        FieldExpiry fieldExpiry,
+        boolean hasActiveTimes,
+        boolean hasStreamsOfRedis88,
+        boolean isRingtail) {
     /** How the file has the expiry of the fields of hashes. */
     public enum FieldExpiry {
         OF_REDIS,
@@ -26,7 +31,7 @@ public record ExportTarget(
         DROPPED
     }
 
-    public static final ExportTarget UNKNOWN = new ExportTarget(null, FieldExpiry.OF_REDIS, false, false);
+    public static final ExportTarget UNKNOWN = new ExportTarget(null, FieldExpiry.OF_REDIS, false, false, false);
 
     private static final Pattern RELEASE = Pattern.compile("(redis|valkey)-(\\d{1,3})\\.(\\d{1,2})(\\.\\d+)?");
 
@@ -34,7 +39,7 @@ public record ExportTarget(
     public static ExportTarget parse(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         if (lower.equals("ringtail")) {
-            return new ExportTarget(BackLength.WIDE, FieldExpiry.OF_REDIS, true, true);
+            return new ExportTarget(BackLength.WIDE, FieldExpiry.OF_REDIS, true, true, true);
         }
         Matcher release = RELEASE.matcher(lower);
         if (!release.matches()) {
@@ -49,16 +54,18 @@ public record ExportTarget(
                 ? new ExportTarget(
                         version >= 808 ? BackLength.NARROW : BackLength.WIDE,
                         version >= 704 ? FieldExpiry.OF_REDIS : FieldExpiry.UNREADABLE,
+                        version >= 702,
                         version >= 808,
                         false)
                 : new ExportTarget(
                         version >= 901 ? BackLength.NARROW : BackLength.WIDE,
                         version >= 900 ? FieldExpiry.OF_VALKEY : FieldExpiry.UNREADABLE,
+                        true,
                         false,
                         false);
     }
 
     public ExportTarget withoutFieldExpiry() {
-        return new ExportTarget(backLength, FieldExpiry.DROPPED, hasStreamsOfRedis88, isRingtail);
+        return new ExportTarget(backLength, FieldExpiry.DROPPED, hasActiveTimes, hasStreamsOfRedis88, isRingtail);
     }
 }

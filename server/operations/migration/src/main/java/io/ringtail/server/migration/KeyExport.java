@@ -9,14 +9,18 @@ import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.EntryDump;
 import io.ringtail.server.command.dump.ModuleId;
 import io.ringtail.server.command.dump.OlderPayloads;
+import io.ringtail.server.command.dump.StreamPages;
 import io.ringtail.server.migration.ExportTarget.FieldExpiry;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys of one database, and puts their values into the form that a target reads. Confined to one thread.
@@ -84,6 +88,14 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
         if (!ModuleId.ofPayload(dumped).map(id -> takes(key, id)).orElse(true)) {
             return;
         }
+        if (forTarget(key, dumped) instanceof byte[] payload) {
+            int size = payload.length - 1 - DumpPayload.FOOTER_SIZE;
+            sink.value(key, endMillis, payload[0], size, out -> out.write(payload, 1, size));
+        }
+    }
+
+    /** Null if the key is left out. */
+    private byte @Nullable [] forTarget(byte[] key, byte[] dumped) {
         byte[] readable = readableByTarget(key, dumped);
         BackLength backLength = target.backLength();
         if (backLength == null && BackLength.mattersFor(readable)) {
@@ -91,11 +103,9 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
                     key,
                     "servers disagree on how to write a value of this stream, and crash on the form of"
                             + " the others: name yours, as in --target redis-7.4, redis-8.8, valkey-9.1 or ringtail");
-            return;
+            return null;
         }
-        byte[] payload = backLength == null ? readable : backLength.applyTo(readable);
-        int size = payload.length - 1 - DumpPayload.FOOTER_SIZE;
-        sink.value(key, endMillis, payload[0], size, out -> out.write(payload, 1, size));
+        return backLength == null ? readable : backLength.applyTo(readable);
     }
 
     /** Whether the value of a module is written. If not, the key is reported as left out. */
@@ -122,6 +132,8 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
                 return payload;
             }
             omissions.simplifyStream(key);
+        } else if (target.hasActiveTimes()) {
+            return payload;
         }
         return OlderPayloads.forRedis70(payload);
     }
@@ -155,6 +167,9 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
 
     /** Returns false for a type that cannot be read in pages. */
     private boolean writeInPages(byte[] key, long endMillis, String type) throws IOException {
+        if (type.equals("stream")) {
+            return writeStream(key, endMillis);
+        }
         int typeWithEnds = switch (target.fieldExpiry()) {
             case OF_REDIS, UNREADABLE -> DumpPayload.HASH_WITH_ENDS;
             case OF_VALKEY -> DumpPayload.HASH_OF_VALKEY;
@@ -170,6 +185,35 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
                 sink.value(key, endMillis, value.type(), value.size(), value::writeTo);
             }
             return isRead;
+        }
+    }
+
+    /** Returns false if the server is too old for pages, or if the stream has been deleted meanwhile. */
+    private boolean writeStream(byte[] key, long endMillis) throws IOException {
+        try (FileChannel nodes = Spool.temporaryFile(directory)) {
+            StreamPages pages = new StreamPages();
+            byte[] cursor = {};
+            int type;
+            do {
+                Reply page = Retries.askAll(server, List.of(request("RT.STREAMPAGE", key, cursor)))
+                        .getFirst();
+                if (!(page instanceof Reply.Array)) {
+                    return false;
+                }
+                byte[] payload = forTarget(key, Replies.bytes(Replies.element(page, 1)));
+                if (payload == null) {
+                    return true;
+                }
+                pages.add(payload, Channels.newOutputStream(nodes));
+                type = payload[0];
+                cursor = Replies.bytes(Replies.element(page, 0));
+            } while (cursor.length > 0);
+            sink.value(key, endMillis, type, nodes.size() + pages.head().length + pages.tail().length, out -> {
+                out.write(pages.head());
+                Channels.newInputStream(nodes.position(0)).transferTo(out);
+                out.write(pages.tail());
+            });
+            return true;
         }
     }
 }

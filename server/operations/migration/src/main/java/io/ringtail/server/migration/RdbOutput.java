@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class RdbOutput implements KeyExport.Sink {
 
     private static final String FOR_REDIS_7_0 = "REDIS0010";
+    private static final String FOR_REDIS_7_2 = "REDIS0011";
     private static final String FOR_REDIS_7_4 = "REDIS0012";
     private static final String FOR_REDIS_8_8 = "REDIS0014";
     private static final String FOR_VALKEY_9 = "VALKEY080";
@@ -72,8 +73,10 @@ public final class RdbOutput implements KeyExport.Sink {
             magic = FOR_REDIS_8_8;
         } else if (type == DumpPayload.HASH_OF_VALKEY) {
             magic = FOR_VALKEY_9;
-        } else if (type == DumpPayload.HASH_WITH_ENDS && magic.equals(FOR_REDIS_7_0)) {
+        } else if (type == DumpPayload.HASH_WITH_ENDS && magic.compareTo(FOR_REDIS_7_4) < 0) {
             magic = FOR_REDIS_7_4;
+        } else if (OlderPayloads.needsRedis72(type) && magic.equals(FOR_REDIS_7_0)) {
+            magic = FOR_REDIS_7_2;
         }
     }
 

@@ -10,38 +10,52 @@ final class ChangeSender {
 
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** For large keys, after each round of the reader. */
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
+
+    private final FollowerRun.Parts parts;
     private final ReplicationStream stream;
     private final RestoreWriter commands;
     private final StateExport export;
     private final LeftOut leftOut;
     private final OwnAnswers answers;
     private final FollowerLag lag;
-    private final RestingKeys resting = new RestingKeys();
+    private final LargeKeys large;
 
-    /** Behind the last command that is no {@code PING}. */
+    /** Behind the last command that the follower has to acknowledge. */
     private long changesOffset;
 
-    private long coveredNanos;
-    private long pingedNanos = System.nanoTime();
+    /** The reader has passed on all writes before this time. */
+    private long readNanos;
+
+    private long pingedNanos;
 
     /** @param coveredNanos the snapshot has all writes before this time */
-    ChangeSender(ReplicationStream stream, FollowerRun.Tools tools, FollowerLag lag, long coveredNanos) {
+    ChangeSender(
+            FollowerRun.Parts parts,
+            ReplicationStream stream,
+            FollowerRun.Tools tools,
+            FollowerLag lag,
+            long coveredNanos) {
+        this.parts = parts;
         this.stream = stream;
         this.lag = lag;
-        this.coveredNanos = coveredNanos;
+        readNanos = coveredNanos;
+        pingedNanos = parts.nanoTime();
         commands = new RestoreWriter(stream);
         export = tools.exportTo(commands);
         leftOut = tools.leftOut();
         answers = tools.answers();
+        large = new LargeKeys(parts, tools, commands);
     }
 
     void send(List<KeyState> states) throws IOException {
+        if (states.stream().anyMatch(state -> state.expiredMillis() == 0)) {
+            lag.written(parts.nanoTime());
+        }
         for (KeyState state : states) {
-            if (!StateExport.isLarge(state)) {
-                resting.forget(state);
+            if (!large.take(state, readNanos)) {
                 write(state);
-            } else if (!resting.defers(state, coveredNanos)) {
-                writeLarge(state);
             }
         }
     }
@@ -51,6 +65,7 @@ final class ChangeSender {
             commands.select(database);
             commands.command("FLUSHDB", "ASYNC");
             leftOut.cleared(database);
+            large.clear(database);
         }
         changesOffset = stream.offset();
     }
@@ -60,31 +75,37 @@ final class ChangeSender {
         changesOffset = stream.offset();
     }
 
-    /** @param readNanos the reader has passed on all writes before this time */
-    void endBatch(long readNanos) throws IOException {
-        for (KeyState state : resting.wake(System.nanoTime())) {
-            writeLarge(state);
-        }
-        coveredNanos = resting.coveredNanos(readNanos);
+    /**
+     * Returns whether large keys wait for their next step.
+     *
+     * @param coveredNanos the reader has passed on all writes before this time
+     */
+    boolean endBatch(long coveredNanos) throws IOException {
         keepAlive();
-        lag.sent(changesOffset, coveredNanos);
+        long offset = stream.offset();
+        boolean isUrgent = lag.isUrgent();
+        boolean hasWork = large.work(coveredNanos == readNanos ? 0 : SLICE_NANOS, isUrgent);
+        readNanos = coveredNanos;
+        leftOut.json.maybeSend(commands, stream);
+        if (isUrgent) {
+            // Only a follower that still runs can acknowledge this.
+            commands.command("PING");
+        }
+        changesOffset = stream.offset() == offset ? changesOffset : stream.offset();
+        if (lag.sent(changesOffset, large.coveredNanos(readNanos))) {
+            commands.command("REPLCONF", "GETACK", "*");
+        }
+        stream.flush();
+        return hasWork;
     }
 
     /** Between two commands: sends what has been written, and waits for a follower that is away. */
     void keepAlive() throws IOException {
-        if (System.nanoTime() - pingedNanos >= PING_NANOS) {
-            pingedNanos = System.nanoTime();
+        if (parts.nanoTime() - pingedNanos >= PING_NANOS) {
+            pingedNanos = parts.nanoTime();
             commands.command("PING");
         }
         stream.flush();
-    }
-
-    private void writeLarge(KeyState state) throws IOException {
-        long startNanos = System.nanoTime();
-        long awayNanos = stream.awayNanos();
-        write(state);
-        // The time that the follower was away is no cost of this key.
-        resting.sent(state, startNanos + stream.awayNanos() - awayNanos, System.nanoTime());
     }
 
     private void write(KeyState state) throws IOException {

@@ -18,20 +18,41 @@ final class FollowerLag {
     /** The stream has, before an offset, all writes that were acknowledged before a time. */
     private record Mark(long offset, long coveredNanos) {}
 
-    private record Question(long askedNanos, CompletableFuture<Long> offset) {}
+    /** Redis reports once a second. */
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /**
+     * Asks when the follower has all writes that were acknowledged before a time. An asker that loses patience
+     * completes {@code arrival} itself.
+     *
+     * @param isUrgent whether writers wait for the answer
+     * @param offset completes when those writes have been sent
+     * @param arrival completes with true when the follower has acknowledged that offset
+     */
+    record Question(
+            long askedNanos, boolean isUrgent, CompletableFuture<Long> offset, CompletableFuture<Boolean> arrival) {}
 
     private final ArrayDeque<Mark> unacknowledged = new ArrayDeque<>();
     private final List<Question> questions = new ArrayList<>();
     private long sentOffset;
     private long acknowledgedOffset = -1;
     private long acknowledgedNanos;
+    private long heardNanos;
+    private long writtenNanos;
 
     FollowerLag(long nowNanos) {
         acknowledgedNanos = nowNanos;
+        writtenNanos = nowNanos;
     }
 
-    /** @param offset behind the last command that changes anything */
-    synchronized void sent(long offset, long coveredNanos) {
+    /**
+     * Returns whether somebody has begun to wait for the follower's acknowledgement.
+     *
+     * @param offset behind the last command that changes anything
+     */
+    synchronized boolean sent(long offset, long coveredNanos) {
         sentOffset = offset;
         if (!unacknowledged.isEmpty() && unacknowledged.getLast().offset == offset) {
             unacknowledged.removeLast();
@@ -39,12 +60,25 @@ final class FollowerLag {
             unacknowledged.removeFirst();
         }
         unacknowledged.add(new Mark(offset, coveredNanos));
+        boolean isAwaited = false;
+        for (Question question : questions) {
+            isAwaited |= coveredNanos - question.askedNanos > 0 && question.offset.complete(offset);
+        }
         passMarks();
-        questions.removeIf(question -> question.offset.isDone()
-                || (coveredNanos - question.askedNanos > 0 && question.offset.complete(offset)));
+        return isAwaited && acknowledgedOffset < offset;
     }
 
-    synchronized void acknowledged(long offset) {
+    /** The reader has found a change that is no expiry. */
+    synchronized void written(long nowNanos) {
+        writtenNanos = nowNanos;
+    }
+
+    synchronized long writtenNanos() {
+        return writtenNanos;
+    }
+
+    synchronized void acknowledged(long offset, long nowNanos) {
+        heardNanos = nowNanos;
         acknowledgedOffset = Math.max(0, offset);
         passMarks();
     }
@@ -53,14 +87,20 @@ final class FollowerLag {
         while (!unacknowledged.isEmpty() && unacknowledged.getFirst().offset <= acknowledgedOffset) {
             acknowledgedNanos = unacknowledged.removeFirst().coveredNanos;
         }
+        questions.removeIf(question -> question.arrival.isDone()
+                || (question.offset.isDone()
+                        && question.offset.join() <= acknowledgedOffset
+                        && question.arrival.complete(true)));
     }
 
-    /** Completes with an offset behind all writes that were acknowledged by now. The caller may complete it too. */
-    synchronized CompletableFuture<Long> offsetCovering(long nowNanos) {
-        questions.removeIf(question -> question.offset.isDone());
-        Question question = new Question(nowNanos, new CompletableFuture<>());
-        questions.add(question);
-        return question.offset;
+    synchronized Question ask(long nowNanos, boolean isUrgent) {
+        questions.removeIf(question -> question.arrival.isDone());
+        questions.add(new Question(nowNanos, isUrgent, new CompletableFuture<>(), new CompletableFuture<>()));
+        return questions.getLast();
+    }
+
+    synchronized boolean isUrgent() {
+        return questions.stream().anyMatch(question -> question.isUrgent && !question.offset.isDone());
     }
 
     /** Negative until the follower has loaded its snapshot, and says so. */
@@ -68,8 +108,11 @@ final class FollowerLag {
         return acknowledgedOffset;
     }
 
-    synchronized boolean hasAcknowledgedAll() {
-        return acknowledgedOffset >= sentOffset;
+    /** Whether a question is worth its wait: the follower is alive, and has all that was sent or lacks only expiries. */
+    synchronized boolean mayLackNothing(long nowNanos) {
+        return acknowledgedOffset >= 0
+                && nowNanos - heardNanos < SILENCE_NANOS
+                && (acknowledgedOffset >= sentOffset || nowNanos - writtenNanos > QUIET_NANOS);
     }
 
     /** At least 1, because a write may just have come. */

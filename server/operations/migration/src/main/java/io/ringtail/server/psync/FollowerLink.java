@@ -1,5 +1,6 @@
 package io.ringtail.server.psync;
 
+import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Session;
 import java.io.EOFException;
@@ -9,7 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,19 +29,26 @@ final class FollowerLink {
 
     private static final long PAUSE_NANOS_MIN = 100_000;
     private static final long PAUSE_NANOS_MAX = 50_000_000;
-    private static final int LINE_FEED_MILLIS = 1_000;
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] LINE_FEED = {'\n'};
 
     final Session session;
+
+    /** As the follower has announced it. */
+    final String address;
+
+    final ThreadHost threads;
     private final Connection connection;
 
     /** At most so many bytes are unsent. */
     private long unsentBytes;
 
-    /** Guarded by this. */
-    private boolean sendsLineFeeds;
+    private final CompletableFuture<Boolean> lineFeedsEnd = new CompletableFuture<>();
 
-    FollowerLink(Session session) {
+    FollowerLink(Session session, String address, ThreadHost threads) {
+        this.address = address;
+        this.threads = threads;
+
         this.session = session;
         connection = session.connection();
     }
@@ -54,23 +61,24 @@ final class FollowerLink {
         connection.kill();
     }
 
-    /** Keeps the follower from giving up while its snapshot is made. */
-    synchronized void beginLineFeeds() {
-        sendsLineFeeds = true;
+    /** Keeps the follower from giving up while its snapshot is made, until {@link #endLineFeeds}. */
+    void beginLineFeeds() {
         // Not a timer of an event loop: a push on the client's own loop would overtake those of the sender.
-        CompletableFuture.delayedExecutor(LINE_FEED_MILLIS, TimeUnit.MILLISECONDS)
-                .execute(this::sendLineFeed);
+        var unused = threads.start("follower-wait", () -> {
+            while (!threads.await(lineFeedsEnd, SECOND_NANOS)) {
+                sendLineFeed();
+            }
+        });
     }
 
     private synchronized void sendLineFeed() {
-        if (sendsLineFeeds && isOpen()) {
+        if (!lineFeedsEnd.isDone()) {
             connection.push(LINE_FEED);
-            beginLineFeeds();
         }
     }
 
     synchronized void endLineFeeds() {
-        sendsLineFeeds = false;
+        lineFeedsEnd.complete(true);
     }
 
     boolean sendLine(String line) {
@@ -105,19 +113,17 @@ final class FollowerLink {
     }
 
     private boolean awaitUnsent(long bytesMax) {
-        long movedNanos = System.nanoTime();
+        long movedNanos = threads.nanoTime();
         for (long pauseNanos = 0; unsentBytes > bytesMax && isOpen(); ) {
-            LockSupport.parkNanos(pauseNanos);
+            threads.sleep(pauseNanos);
             pauseNanos = Math.clamp(2 * pauseNanos, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
             long before = unsentBytes;
             // The loop answers nothing once the server stops.
-            unsentBytes = connection
-                    .unsentBytes()
-                    .completeOnTimeout(before, 1, TimeUnit.SECONDS)
-                    .join();
+            CompletableFuture<Long> told = connection.unsentBytes();
+            unsentBytes = threads.await(told, SECOND_NANOS) ? told.join() : before;
             if (unsentBytes < before) {
-                movedNanos = System.nanoTime();
-            } else if (System.nanoTime() - movedNanos > STALL_NANOS) {
+                movedNanos = threads.nanoTime();
+            } else if (threads.nanoTime() - movedNanos > STALL_NANOS) {
                 LOG.warn("closed the follower {}: it has read nothing for a minute", session.peer());
                 close();
                 return false;

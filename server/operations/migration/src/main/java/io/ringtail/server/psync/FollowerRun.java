@@ -1,6 +1,7 @@
 package io.ringtail.server.psync;
 
 import io.ringtail.cluster.node.ClusterNode;
+import io.ringtail.cluster.topology.ReaderCatalog;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.lua.Library;
 import io.ringtail.server.changes.ChangeReader;
@@ -13,12 +14,12 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
-import io.ringtail.server.loop.NodeThreads;
+import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.migration.KeyExport;
 import io.ringtail.server.migration.Spool;
+import io.ringtail.server.session.Session;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -26,12 +27,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -52,11 +51,30 @@ final class FollowerRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRun.class);
     private static final long AWAY_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
-    private static final long LOOK_MILLIS = 100;
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RIVALRY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int ID_BYTES = 20;
 
     /** What all followers of a node share. */
-    record Parts(Services services, ClusterNode node, NameMessages messages, OwnCommands own, Path directory) {
+    record Parts(
+            Services services,
+            ClusterNode node,
+            NameMessages messages,
+            OwnCommands own,
+            FollowerRuns.Setup setup,
+            KeptSettings settings) {
+
+        Path directory() {
+            return setup.directory();
+        }
+
+        ThreadHost threads() {
+            return setup.threads();
+        }
+
+        long nanoTime() {
+            return threads().nanoTime();
+        }
 
         Loop loop() {
             return node.dataLoops().getFirst().loop();
@@ -72,7 +90,13 @@ final class FollowerRun {
      *
      * @param mayResume whether it has sent {@code PSYNC}, and not {@code SYNC}
      */
-    record Terms(String address, Handshake.Extent extent, boolean mayResume, ExportTarget target, boolean takesJson) {}
+    record Terms(String address, Handshake.Extent extent, boolean mayResume, ExportTarget target, boolean takesJson) {
+
+        /** After {@code ERR}, Redis falls back to {@code SYNC} at once, and never reports an offset. */
+        String refusalCode() {
+            return mayResume ? "NOMASTERLINK" : "ERR";
+        }
+    }
 
     /** What the snapshot and the changes of one follower are read with. */
     record Tools(
@@ -80,6 +104,7 @@ final class FollowerRun {
             OwnAnswers answers,
             OwnAnswers.Waiter waiter,
             LeftOut leftOut,
+            Shadows shadows,
             Function<KeyExport.Sink, StateExport> exports) {
 
         StateExport exportTo(KeyExport.Sink sink) {
@@ -89,12 +114,12 @@ final class FollowerRun {
 
     final String id;
     final Terms terms;
-    final FollowerLag lag = new FollowerLag(System.nanoTime());
-    final LeftOut leftOut;
+    final FollowerLag lag;
+    private final LeftOut leftOut;
     private final Parts parts;
     private final FollowerLink first;
     private final StateReads reads;
-    private final Thread thread;
+    private volatile CompletableFuture<?> thread = CompletableFuture.completedFuture(true);
     private volatile @Nullable ChangeReader reader;
     private volatile @Nullable ReplicationStream stream;
     private volatile boolean isEnded;
@@ -104,12 +129,14 @@ final class FollowerRun {
 
     private volatile long copyEndNanos;
 
+    /** When a connection last took the place of an open one. Guarded by this. */
+    private long displacedNanos;
+
     // Confined to the thread.
     private @Nullable ChangeSender sender;
     private boolean hasSentLength;
 
-    /** @param copying lets one follower at a time make its snapshot */
-    FollowerRun(Parts parts, FollowerLink first, Terms terms, WatchOfAll watch, Semaphore copying) {
+    FollowerRun(Parts parts, FollowerLink first, Terms terms) {
         this.parts = parts;
         this.first = first;
         this.terms = terms;
@@ -118,11 +145,13 @@ final class FollowerRun {
         id = HexFormat.of().formatHex(random);
         leftOut = new LeftOut(terms.address, terms.takesJson);
         reads = new StateReads(parts.node, parts.own, StateCommand.Form.DUMP);
-        thread = NodeThreads.unstarted("follower", () -> run(watch, copying));
+        lag = new FollowerLag(parts.nanoTime());
+        displacedNanos = parts.nanoTime() - RIVALRY_NANOS;
     }
 
-    void start() {
-        thread.start();
+    /** @param copying lets one follower at a time make its snapshot */
+    void start(WatchOfAll watch, Semaphore copying) {
+        thread = parts.threads().start("follower", () -> run(watch, copying));
     }
 
     boolean hasEnded() {
@@ -141,10 +170,46 @@ final class FollowerRun {
         return stream == null ? "snapshot" : reads.obstacle() != null ? "stalled" : "online";
     }
 
-    /** Returns false if the follower needs a full copy. */
-    boolean resume(FollowerLink link, long offset) {
+    /**
+     * Returns false if the follower needs a full copy. A copy of a follower has its replication id, and must not take its
+     * link. Behind one address, two such rivals show by taking the link in turn.
+     */
+    synchronized boolean resume(FollowerLink link, long offset) {
+        if (link().isOpen()) {
+            if (!link.address.equals(link().address) || parts.nanoTime() - displacedNanos < RIVALRY_NANOS) {
+                return false;
+            }
+            displacedNanos = parts.nanoTime();
+        }
         ReplicationStream begun = stream;
-        return begun != null && !isEnded && terms.mayResume && begun.resume(link, offset);
+        if (begun == null || isEnded || !terms.mayResume || !begun.resume(link, offset)) {
+            return false;
+        }
+        leftOut.json.resumed();
+        // The follower may have gone back to an older file, and an import has not applied all that it has read.
+        lag.acknowledged(Math.min(offset, lag.acknowledgedOffset()), parts.nanoTime());
+        return true;
+    }
+
+    synchronized void acknowledged(Session session, long offset) {
+        if (link().session == session) {
+            boolean wasRefused = leftOut.json.isRefused();
+            leftOut.json.acknowledged(offset);
+            if (!wasRefused && leftOut.json.isRefused()) {
+                LOG.warn(
+                        "left out for the follower {}: all JSON documents, because it lacks the module",
+                        link().address);
+            }
+            lag.acknowledged(offset, parts.nanoTime());
+        }
+    }
+
+    /** Keys, the two keys of each feed, and search indexes. An import asks for the indexes itself. */
+    long leftOutCount() {
+        ReaderCatalog catalog = parts.node.catalog().current();
+        return leftOut.count()
+                + 2L * catalog.feeds().size()
+                + (terms.target.isRingtail() ? 0 : catalog.entries().size());
     }
 
     /** Whether it has left without loading its snapshot, and a rest since that copy is not over yet. */
@@ -153,31 +218,33 @@ final class FollowerRun {
         return stream != null
                 && !link().isOpen()
                 && lag.acknowledgedOffset() < 0
-                && System.nanoTime() - copyEndNanos < restNanos;
+                && parts.nanoTime() - copyEndNanos < restNanos;
     }
 
-    /** See {@link FollowerLag#offsetCovering}. */
-    CompletableFuture<Long> offsetCovering() {
-        CompletableFuture<Long> offset = lag.offsetCovering(System.nanoTime());
+    /** Asks when the follower has all writes until now. */
+    FollowerLag.Question ask(boolean isUrgent) {
+        FollowerLag.Question question = lag.ask(parts.nanoTime(), isUrgent);
         if (reader instanceof ChangeReader hurried) {
             parts.loop().execute(hurried::hurry);
         }
-        return offset;
+        return question;
     }
 
     void end() {
         isEnded = true;
+        first.endLineFeeds();
         reads.close();
         link().close();
     }
 
-    void awaitEnd() throws InterruptedException {
+    void awaitEnd() {
         thread.join();
     }
 
     private void run(WatchOfAll watch, Semaphore copying) {
-        try {
-            serve(watch, copying);
+        try (Shadows shadows = new Shadows(parts, terms.target)) {
+            parts.settings.maybeSave();
+            serve(watch, copying, shadows);
         } catch (CancellationException e) {
             LOG.info("the follower {} has gone", terms.address);
         } catch (IOException | CommandException e) {
@@ -195,36 +262,38 @@ final class FollowerRun {
     private void refuse(String reason) {
         first.endLineFeeds();
         if (!hasSentLength
-                && first.sendLine("-ERR " + reason.replaceFirst("^ERR ", "").replaceAll("\\p{Cntrl}", " "))) {
+                && first.sendLine("-" + terms.refusalCode() + " "
+                        + reason.replaceFirst("^ERR ", "").replaceAll("\\p{Cntrl}", " "))) {
             first.closeWhenSent();
         }
     }
 
-    private void serve(WatchOfAll watch, Semaphore copying) throws IOException {
-        OwnAnswers answers = new OwnAnswers(parts.own, this::await);
+    private void serve(WatchOfAll watch, Semaphore copying, Shadows shadows) throws IOException {
+        OwnAnswers answers = new OwnAnswers(parts.own, this::await, parts.threads());
         Tools tools = new Tools(
                 reads,
                 answers,
                 this::await,
                 leftOut,
-                sink -> new StateExport(answers, terms.target, parts.directory, sink, leftOut));
+                shadows,
+                sink -> new StateExport(answers, terms.target, parts.directory(), sink, leftOut));
         List<Library> libraries = libraries();
         first.beginLineFeeds();
         long watchVersion;
-        try (FileChannel file = Spool.temporaryFile(parts.directory)) {
+        try (FileChannel file = Spool.temporaryFile(parts.directory())) {
             while (!copying.tryAcquire()) {
                 pause();
             }
             try {
-                copyStartNanos = System.nanoTime();
-                watchVersion = terms.extent == Handshake.Extent.ALL ? beginReader(watch) : 0;
+                copyStartNanos = parts.nanoTime();
+                watchVersion = terms.extent.hasChanges() ? beginReader(watch) : 0;
                 copy(tools, file);
             } finally {
                 copying.release();
             }
             send(file);
         }
-        if (terms.extent == Handshake.Extent.ALL) {
+        if (terms.extent.hasChanges()) {
             follow(tools, () -> watch.isHeld(watchVersion), libraries);
         } else {
             first.closeWhenSent();
@@ -255,11 +324,19 @@ final class FollowerRun {
         if (terms.mayResume) {
             boolean ignored = first.sendLine("+FULLRESYNC " + id + " 0");
         }
-        boolean hasKeys = terms.extent != Handshake.Extent.FUNCTIONS;
-        long keys = new SnapshotFile(parts, tools, file).write(hasKeys ? databases() : 0);
-        // An import asks for the indexes itself.
-        if (hasKeys && !terms.target.isRingtail()) {
-            leftOut.leaveOutIndexes(parts.node.catalog().current().entries().size());
+        long keys = new SnapshotFile(parts, tools, file, terms.extent).write(terms.extent.hasKeys() ? databases() : 0);
+        leftOut.json.snapshotSent();
+        if (!terms.extent.hasChanges()
+                && leftOut.count() > 0
+                && terms.target.equals(ExportTarget.UNKNOWN)
+                && terms.takesJson) {
+            // Such a client has no other way to learn of it.
+            throw new IOException(
+                    "the file would lack " + leftOut.count() + " keys, which the log names. Set psync-target to"
+                            + " ringtail to get them, or to another server to do without them");
+        }
+        if (leftOutCount() > leftOut.count()) {
+            LOG.warn("left out for the follower {}: search indexes, or the keys of feeds", terms.address);
         }
         LOG.info("the follower {} gets a snapshot of {} keys and {} bytes", terms.address, keys, file.size());
     }
@@ -271,7 +348,7 @@ final class FollowerRun {
         for (long offset = 0; offset < file.size(); offset += first.send(file, offset, file.size())) {
             checkWanted();
         }
-        copyEndNanos = System.nanoTime();
+        copyEndNanos = parts.nanoTime();
     }
 
     private void follow(Tools tools, BooleanSupplier isWatched, List<Library> ofSnapshot) throws IOException {
@@ -279,9 +356,9 @@ final class FollowerRun {
         ChangeReader begun = Objects.requireNonNull(reader);
         List<Library> libraries = ofSnapshot;
         try (ReplicationStream opened =
-                new ReplicationStream(parts.directory, first, terms.mayResume ? AWAY_NANOS_MAX : 0, () -> isEnded)) {
+                new ReplicationStream(parts.directory(), first, terms.mayResume ? AWAY_NANOS_MAX : 0, () -> isEnded)) {
             stream = opened;
-            ChangeSender changes = new ChangeSender(opened, tools, lag, copyStartNanos);
+            ChangeSender changes = new ChangeSender(parts, opened, tools, lag, copyStartNanos);
             sender = changes;
             while (isWatched.getAsBoolean()) {
                 Taken taken =
@@ -298,7 +375,9 @@ final class FollowerRun {
                     libraries = libraries();
                     changes.sendLibraries();
                 }
-                changes.endBatch(taken.coveredNanos);
+                if (changes.endBatch(taken.coveredNanos)) {
+                    parts.loop().execute(begun::hurry);
+                }
             }
             throw new IOException("the members no longer list all keys");
         }
@@ -306,7 +385,7 @@ final class FollowerRun {
 
     private void pause() {
         checkWanted();
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+        parts.threads().sleep(LOOK_NANOS);
     }
 
     private void checkWanted() {
@@ -317,20 +396,17 @@ final class FollowerRun {
 
     /** The result may never come: a quorum may stay away, and the server may stop. */
     private <T> T await(CompletableFuture<T> result) throws IOException {
-        while (true) {
+        checkWanted();
+        while (!parts.threads().await(result, LOOK_NANOS)) {
             checkWanted();
-            try {
-                return result.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                if (sender != null) {
-                    sender.keepAlive();
-                }
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof CommandException refusal ? refusal : new IllegalStateException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException();
+            if (sender != null) {
+                sender.keepAlive();
             }
+        }
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof CommandException refusal ? refusal : e;
         }
     }
 }

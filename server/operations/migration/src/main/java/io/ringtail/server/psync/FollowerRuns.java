@@ -6,9 +6,11 @@ import io.ringtail.server.changes.NameMessages;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.ChangeReaders.FollowerFigures;
 import io.ringtail.server.command.service.Services;
-import io.ringtail.server.config.Settings;
+import io.ringtail.server.command.service.Survey;
+import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.RateLimitedLog;
+import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.session.Session;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +39,22 @@ public final class FollowerRuns {
     /** How long {@code INFO} waits to learn that a follower lacks nothing. */
     private static final int PROBE_MILLIS = 500;
 
-    private final FollowerRun.Parts parts;
+    /**
+     * What differs in a simulation.
+     *
+     * @param directory for temporary files
+     * @param settings see {@link KeptSettings}
+     * @param rangeElements in one range of a {@link Shadow}, at most
+     * @param stepRanges that one read compares, at most
+     */
+    public record Setup(ThreadHost threads, Path directory, SmallFile settings, int rangeElements, int stepRanges) {
+        public static Setup ofServer(Path directory, SmallFile settings) {
+            return new Setup(ThreadHost.SYSTEM, directory, settings, 256, 256);
+        }
+    }
+
+    final Switchover switchover;
+    final FollowerRun.Parts parts;
     private final WatchOfAll watch;
     private final Semaphore copying = new Semaphore(1);
 
@@ -45,9 +63,11 @@ public final class FollowerRuns {
 
     private boolean isClosed;
 
-    public FollowerRuns(Services services, ClusterNode node, NameMessages messages, OwnCommands own) {
-        Path directory = Path.of(services.configuration().text(Settings.DATA_DIR));
-        parts = new FollowerRun.Parts(services, node, messages, own, directory);
+    public FollowerRuns(
+            Services services, ClusterNode node, NameMessages messages, OwnCommands own, Survey survey, Setup setup) {
+        KeptSettings settings = new KeptSettings(services.configuration(), setup.settings, setup.threads);
+        parts = new FollowerRun.Parts(services, node, messages, own, setup, settings);
+        switchover = new Switchover(parts, survey);
         watch = new WatchOfAll(node);
         services.readers().tellFollowers(this::figures);
     }
@@ -55,13 +75,13 @@ public final class FollowerRuns {
     /** Has a client get a snapshot, and what it has asked for besides. */
     synchronized void begin(Session session, FollowerRun.Terms terms) {
         if (isClosed) {
-            throw new CommandException("ERR the server is stopping");
+            throw new CommandException(terms.refusalCode() + " the server is stopping");
         }
         if (!parts.node().allSpeak(ProtocolVersion.FEEDS)) {
-            throw new CommandException("ERR a follower needs all members to be upgraded");
+            throw new CommandException(terms.refusalCode() + " a follower needs all members to be upgraded");
         }
         for (FollowerRun former : runs) {
-            if (former.terms.address().equals(terms.address())
+            if (former.link().address.equals(terms.address())
                     && terms.mayResume()
                     && !former.link().isOpen()) {
                 replace(former);
@@ -72,14 +92,15 @@ public final class FollowerRuns {
             FollowerRun away = runs.stream()
                     .filter(run -> !run.link().isOpen())
                     .findFirst()
-                    .orElseThrow(() -> new CommandException("ERR a node has at most " + FOLLOWERS_MAX + " followers"));
+                    .orElseThrow(() -> new CommandException(
+                            terms.refusalCode() + " a node has at most " + FOLLOWERS_MAX + " followers"));
             away.end();
             runs.remove(away);
         }
-        FollowerRun run = new FollowerRun(parts, new FollowerLink(session), terms, watch, copying);
+        FollowerRun run = new FollowerRun(parts, new FollowerLink(session, terms.address(), parts.threads()), terms);
         runs.add(run);
         session.becomeFollower();
-        run.start();
+        run.start(watch, copying);
     }
 
     /** A replica that cannot load a snapshot asks for another one at once, and for ever. */
@@ -88,19 +109,19 @@ public final class FollowerRuns {
             String reason = "has not loaded its last snapshot, and gets no other one for a while. It may lack memory or"
                     + " the JSON module, or be older than psync-target says";
             WARNINGS.warn("the follower {} {}", former.terms.address(), reason);
-            throw new CommandException("ERR this follower " + reason);
+            throw new CommandException("NOMASTERLINK this follower " + reason);
         }
         former.end();
     }
 
     /** Returns false if the client needs a full copy. */
-    boolean resume(Session session, String id, long offset) {
+    boolean resume(Session session, String address, String id, long offset) {
         FollowerRun run = find(id);
-        if (run == null || !run.resume(new FollowerLink(session), offset)) {
+        if (run == null || !run.resume(new FollowerLink(session, address, parts.threads()), offset)) {
             return false;
         }
         session.becomeFollower();
-        LOG.info("the follower {} goes on at offset {}", run.terms.address(), offset);
+        LOG.info("the follower {} goes on at offset {}", address, offset);
         return true;
     }
 
@@ -112,45 +133,52 @@ public final class FollowerRuns {
                 .orElse(null);
     }
 
-    void acknowledged(Session session, long offset) {
-        for (FollowerRun run : runs) {
-            if (run.link().session == session) {
-                run.lag.acknowledged(offset);
-            }
+    /** The one follower that is connected from an address. */
+    FollowerRun connectedFrom(String address) {
+        List<FollowerRun> found = runs.stream()
+                .filter(run -> run.link().isOpen() && run.link().address.equals(address))
+                .toList();
+        if (found.size() != 1) {
+            throw new CommandException(
+                    "ERR " + found.size() + " followers of this node have that address: see INFO replication");
         }
+        return found.getFirst();
+    }
+
+    void acknowledged(Session session, long offset) {
+        runs.forEach(run -> run.acknowledged(session, offset));
     }
 
     /** Does not block. */
     public synchronized void everySecond() {
         runs.removeIf(FollowerRun::hasEnded);
         if (!isClosed) {
-            watch.tidy(runs.stream().anyMatch(run -> run.terms.extent() == Handshake.Extent.ALL));
+            watch.tidy(runs.stream().anyMatch(run -> run.terms.extent().hasChanges()));
         }
     }
 
     private List<FollowerFigures> figures(boolean mayWait) {
-        List<CompletableFuture<FollowerFigures>> all = new ArrayList<>();
+        List<Supplier<FollowerFigures>> all = new ArrayList<>();
         for (FollowerRun run : runs) {
             // Only a round that begins now can tell that no write is on its way.
-            boolean mayLackNothing = mayWait && run.link().isOpen() && run.lag.hasAcknowledgedAll();
-            CompletableFuture<Long> needed = mayLackNothing
-                    ? run.offsetCovering().completeOnTimeout(Long.MAX_VALUE, PROBE_MILLIS, TimeUnit.MILLISECONDS)
-                    : CompletableFuture.completedFuture(Long.MAX_VALUE);
+            boolean mayLackNothing = mayWait && run.link().isOpen() && run.lag.mayLackNothing(parts.nanoTime());
+            CompletableFuture<Boolean> arrival = mayLackNothing
+                    ? run.ask(false).arrival().completeOnTimeout(false, PROBE_MILLIS, TimeUnit.MILLISECONDS)
+                    : CompletableFuture.completedFuture(false);
             if (!run.hasEnded()) {
-                all.add(needed.thenApply(offset -> figuresOf(run, offset)));
+                all.add(() -> figuresOf(run, arrival.join()));
             }
         }
-        return all.stream().map(CompletableFuture::join).toList();
+        return all.stream().map(Supplier::get).toList();
     }
 
-    private static FollowerFigures figuresOf(FollowerRun run, long neededOffset) {
-        long offset = run.lag.acknowledgedOffset();
+    private FollowerFigures figuresOf(FollowerRun run, boolean lacksNothing) {
         return new FollowerFigures(
-                run.terms.address(),
+                run.link().address,
                 run.state(),
-                Math.max(0, offset),
-                offset >= neededOffset ? 0 : run.lag.behindMillis(System.nanoTime()),
-                run.leftOut.count());
+                Math.max(0, run.lag.acknowledgedOffset()),
+                lacksNothing ? 0 : run.lag.behindMillis(parts.nanoTime()),
+                run.leftOutCount());
     }
 
     /** Waits for the threads of the followers. */
@@ -159,12 +187,7 @@ public final class FollowerRuns {
             isClosed = true;
         }
         runs.forEach(FollowerRun::end);
-        try {
-            for (FollowerRun run : runs) {
-                run.awaitEnd();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        runs.forEach(FollowerRun::awaitEnd);
+        parts.settings().trySave();
     }
 }

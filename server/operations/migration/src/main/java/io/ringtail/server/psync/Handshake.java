@@ -12,17 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** What a client has announced with {@code REPLCONF}, before it asks to follow. Confined to the client's loop. */
 final class Handshake {
 
-    /** What the client wants besides, or instead of, the changes. */
-    enum Extent {
-        ALL,
-        SNAPSHOT,
-        FUNCTIONS
-    }
+    /** What the client wants: of the snapshot, and after it. */
+    record Extent(boolean hasKeys, boolean hasFunctions, boolean hasChanges) {}
 
     private static final ExportTarget OLDEST = ExportTarget.parse("redis-7.0");
 
     private int listeningPort;
-    private Extent extent = Extent.ALL;
+    private Extent extent = new Extent(true, true, true);
     private boolean isRingtail;
     private boolean isRedis8;
     private @Nullable ExportTarget valkey;
@@ -39,13 +35,14 @@ final class Handshake {
             case "version" -> valkey = valkeyOf(call.quoted(index + 1));
             case "rdb-only" -> {
                 boolean isSo = Arguments.between(call, index + 1, 0, 1, "ERR value is out of range") == 1;
-                extent = !isSo ? Extent.ALL : extent == Extent.ALL ? Extent.SNAPSHOT : extent;
+                extent = new Extent(extent.hasKeys, extent.hasFunctions, !isSo);
             }
             case "rdb-filter-only" -> {
-                if (!call.is(index + 1, "FUNCTIONS")) {
+                boolean hasFunctions = call.is(index + 1, "FUNCTIONS");
+                if (!hasFunctions && call.request().size(index + 1) > 0) {
                     throw new CommandException("ERR Unsupported rdb-filter-only option: " + call.quoted(index + 1));
                 }
-                extent = Extent.FUNCTIONS;
+                extent = new Extent(false, hasFunctions, extent.hasChanges && !hasFunctions);
             }
             case "ip-address", "rdb-no-compress", "rdb-no-checksum" -> {}
             default -> throw new CommandException("ERR Unrecognized REPLCONF option: " + call.quoted(index));
@@ -81,8 +78,7 @@ final class Handshake {
         } else if (valkey != null) {
             return valkey;
         }
-        return isRedis8 || extent != Extent.ALL
-                ? ExportTarget.UNKNOWN
-                : new ExportTarget(null, OLDEST.fieldExpiry(), false, false);
+        ExportTarget assumed = isRedis8 || !extent.hasChanges ? ExportTarget.UNKNOWN : OLDEST;
+        return new ExportTarget(null, assumed.fieldExpiry(), isRedis8, false, false);
     }
 }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The keys that one follower lacks, or has only in part. A key counts until it is deleted or can be sent whole.
- * Confined to the follower's thread, except for {@link #count}.
+ * Confined to the follower's thread, except for {@link #count} and {@link #json}.
  */
 final class LeftOut implements KeyExport.Omissions {
 
@@ -22,12 +22,12 @@ final class LeftOut implements KeyExport.Omissions {
 
     private record Name(int database, long hash) {}
 
+    final JsonProbe json = new JsonProbe();
     private final String follower;
     private final boolean takesJson;
     private final Set<Name> names = new HashSet<>();
     private final Set<Name> logged = new HashSet<>();
     private int database;
-    private boolean hasSentModuleValue;
 
     /** What is not among the names. It never falls. */
     private long others;
@@ -40,7 +40,7 @@ final class LeftOut implements KeyExport.Omissions {
     }
 
     long count() {
-        return count;
+        return count + (json.isRefused() ? 1 : 0);
     }
 
     /** A key is about to be sent anew, or to be deleted. */
@@ -78,14 +78,6 @@ final class LeftOut implements KeyExport.Omissions {
         }
     }
 
-    void leaveOutIndexes(int indexes) {
-        if (indexes > 0) {
-            LOG.warn("left out for the follower {}: the definitions of {} search indexes", follower, indexes);
-            others += indexes;
-            count = names.size() + others;
-        }
-    }
-
     @Override
     public void simplifyStream(byte[] key) {
         leaveOut(key, "the state of IDMP and XNACK; psync-target redis-8.8 keeps it");
@@ -95,8 +87,7 @@ final class LeftOut implements KeyExport.Omissions {
     public boolean takes(byte[] key, ModuleId id) {
         if (!takesJson) {
             leaveOut(key, "psync-json is no");
-        } else if (!hasSentModuleValue) {
-            hasSentModuleValue = true;
+        } else if (json.documentSent()) {
             LOG.warn(
                     "the follower {} gets JSON documents. If it lacks the module for them, set psync-json no",
                     follower);

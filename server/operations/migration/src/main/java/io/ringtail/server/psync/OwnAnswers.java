@@ -3,6 +3,7 @@ package io.ringtail.server.psync;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.job.wiring.OwnCommands;
+import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.migration.Answerer;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Has this node answer the reads of an export. It waits for a quorum for as long as it takes. Confined to one thread.
@@ -31,11 +31,19 @@ final class OwnAnswers implements Answerer {
 
     private final OwnCommands own;
     private final Waiter waiter;
+    private final ThreadHost threads;
     private int database;
+    private long readNanos;
 
-    OwnAnswers(OwnCommands own, Waiter waiter) {
+    OwnAnswers(OwnCommands own, Waiter waiter, ThreadHost threads) {
+        this.threads = threads;
         this.own = own;
         this.waiter = waiter;
+    }
+
+    /** How long all reads have taken. The other duties of the waiter do not count. */
+    long readNanos() {
+        return readNanos;
     }
 
     void select(int selected) {
@@ -48,13 +56,20 @@ final class OwnAnswers implements Answerer {
                 .map(words -> Request.of(words.toArray(byte[][]::new)))
                 .toList();
         while (true) {
-            List<Reply> replies = all.isEmpty() ? List.of() : waiter.await(own.runAtQuorum(database, all));
+            List<Reply> replies = all.isEmpty() ? List.of() : run(all);
             if (replies.stream()
                     .noneMatch(reply -> reply instanceof Reply.Failure of && PASSING.contains(of.prefix()))) {
                 return replies;
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            threads.sleep(PAUSE_NANOS);
         }
+    }
+
+    private List<Reply> run(List<Request> all) throws IOException {
+        long startNanos = threads.nanoTime();
+        CompletableFuture<List<Reply>> replies = own.runAtQuorum(database, all);
+        readNanos += waiter.await(replies.thenApply(_ -> threads.nanoTime())) - startNanos;
+        return replies.join();
     }
 
     byte[] libraries() throws IOException {

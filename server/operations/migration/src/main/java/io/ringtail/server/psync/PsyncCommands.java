@@ -14,7 +14,6 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
-import io.ringtail.server.command.service.Services;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.session.ReplyMode;
@@ -26,7 +25,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** {@code PSYNC}, {@code SYNC}, {@code REPLCONF} and {@code RT.OFFSET}. Safe for concurrent use. */
+/** The commands of followers, and {@code RT.SWITCHOVER}. Safe for concurrent use. */
 public final class PsyncCommands {
 
     /** How long {@code RT.OFFSET} waits. */
@@ -34,21 +33,18 @@ public final class PsyncCommands {
 
     private static final long UNKNOWN = -1;
 
-    private final Services services;
     private final Supplier<FollowerRuns> runs;
 
     /** An entry goes with its connection. */
     private final Map<Session, Handshake> handshakes = Collections.synchronizedMap(new WeakHashMap<>());
 
-    private PsyncCommands(Services services, Supplier<FollowerRuns> runs) {
-        this.services = services;
+    private PsyncCommands(Supplier<FollowerRuns> runs) {
         this.runs = runs;
     }
 
     /** @param runs is asked for when a command runs */
-    public static void register(Services services, Supplier<FollowerRuns> runs) {
-        PsyncCommands commands = new PsyncCommands(services, runs);
-        CommandTable table = services.table();
+    public static void register(CommandTable table, Supplier<FollowerRuns> runs) {
+        PsyncCommands commands = new PsyncCommands(runs);
         table.add("psync", -3, commands::psync)
                 .flags(ADMIN, NOSCRIPT, NO_MULTI, CONNECTION, CommandFlag.ALL_DATABASES)
                 .docs(
@@ -81,6 +77,24 @@ public final class PsyncCommands {
                         "O(1)",
                         "Tells the offset at which a follower has all writes until now.",
                         "replicationid");
+        table.add("rt.switchover", -2, commands::switchOver)
+                .flags(ADMIN, NOSCRIPT, NO_MULTI, AWAITS, CommandFlag.ALL_DATABASES)
+                .docs(
+                        "ringtail",
+                        "0.5.0",
+                        "O(N), N clients",
+                        "Pauses all writers, and answers when a follower may be promoted.",
+                        "follower [TIMEOUT milliseconds] [HOLD milliseconds] [LEFTOUT count] [DOWN count]");
+    }
+
+    private void switchOver(Call call) {
+        byte[] reply = call.job().await(() -> {
+            Switchover switchover = runs.get().switchover;
+            return call.count() == 2 && call.is(1, "ABORT")
+                    ? switchover.abort()
+                    : switchover.begin(Switchover.Options.of(call), runs.get().connectedFrom(call.quoted(1)));
+        });
+        call.reply().raw(reply, 0, reply.length);
     }
 
     private void psync(Call call) {
@@ -89,14 +103,18 @@ public final class PsyncCommands {
         }
         long next = call.integer(2);
         Session session = check(call);
-        if (!runs.get().resume(session, call.quoted(1), next - 1)) {
+        if (!runs.get().resume(session, handshakeOf(session).address(session), call.quoted(1), next - 1)) {
             begin(call, true);
         }
     }
 
+    private Handshake handshakeOf(Session session) {
+        return Objects.requireNonNullElseGet(handshakes.get(session), Handshake::new);
+    }
+
     private Session check(Call call) {
         Session session = call.session();
-        if (services.maps().knowsClusters(session)) {
+        if (runs.get().parts.services().maps().knowsClusters(session)) {
             // A tool would follow each node, and copy everything from each.
             throw new CommandException(
                     "ERR any node sends the whole cluster: use its port, not its cluster-client-port");
@@ -110,8 +128,8 @@ public final class PsyncCommands {
 
     private void begin(Call call, boolean mayResume) {
         Session session = check(call);
-        Handshake handshake = Objects.requireNonNullElseGet(handshakes.get(session), Handshake::new);
-        Configuration settings = services.configuration();
+        Handshake handshake = handshakeOf(session);
+        Configuration settings = runs.get().parts.services().configuration();
         runs.get()
                 .begin(
                         session,
@@ -152,9 +170,12 @@ public final class PsyncCommands {
             if (run == null) {
                 throw new CommandException("ERR this node has no follower with that replication id");
             }
-            return run.offsetCovering()
+            FollowerLag.Question question = run.ask(true);
+            var unused = question.arrival().completeOnTimeout(false, OFFSET_PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            return question.offset()
+                    .copy()
                     .completeOnTimeout(UNKNOWN, OFFSET_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
-                    .thenApply(offset -> encode(offset, run.leftOut.count(), protocolVersion));
+                    .thenApply(offset -> encode(offset, run.leftOutCount(), protocolVersion));
         });
         call.reply().raw(reply, 0, reply.length);
     }

@@ -1,13 +1,14 @@
 package io.ringtail.server.psync;
 
+import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.migration.Spool;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class ReplicationStream extends OutputStream {
     /** More than the buffers of two sockets hold. A follower loses those bytes with its link. */
     private static final long BACKLOG_BYTES = 64 << 20;
 
-    private static final long LOOK_MILLIS = 100;
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private record Resumption(FollowerLink link, long offset) {}
 
@@ -37,7 +38,6 @@ final class ReplicationStream extends OutputStream {
     private volatile long storedOffset;
 
     private long sentOffset;
-    private long awayNanos;
 
     /** Guarded by this. */
     private @Nullable Resumption resumption;
@@ -63,11 +63,6 @@ final class ReplicationStream extends OutputStream {
         return storedOffset + buffer.position();
     }
 
-    /** How long the writer has waited for a link, in all. For the writer. */
-    long awayNanos() {
-        return awayNanos;
-    }
-
     /** Has another connection go on at an offset. Returns false if the backlog is closed, or lacks that offset. */
     synchronized boolean resume(FollowerLink next, long offset) {
         if (!backlog.isOpen()) {
@@ -79,7 +74,7 @@ final class ReplicationStream extends OutputStream {
         }
         link().close();
         resumption = new Resumption(next, offset);
-        notifyAll();
+
         return true;
     }
 
@@ -127,21 +122,20 @@ final class ReplicationStream extends OutputStream {
         storedOffset = offset;
     }
 
-    private synchronized void awaitLink() throws IOException {
-        long startNanos = System.nanoTime();
-        while (resumption == null && !link.isOpen()) {
-            if (isEnded.getAsBoolean() || System.nanoTime() - startNanos >= patienceNanos) {
+    private void awaitLink() {
+        ThreadHost threads = link.threads;
+        long startNanos = threads.nanoTime();
+        while (!link().isOpen()) {
+            if (isEnded.getAsBoolean() || threads.nanoTime() - startNanos >= patienceNanos) {
                 throw new CancellationException();
             }
-            try {
-                wait(LOOK_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException();
-            }
+            threads.sleep(LOOK_NANOS);
         }
+        takeResumption();
+    }
+
+    private synchronized void takeResumption() {
         if (resumption instanceof Resumption(FollowerLink next, long offset)) {
-            awayNanos += System.nanoTime() - startNanos;
             resumption = null;
             link = next;
             sentOffset = offset;

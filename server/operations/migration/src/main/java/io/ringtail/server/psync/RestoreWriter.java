@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** Writes the commands that a follower gets. Confined to the follower's thread. */
 final class RestoreWriter implements KeyExport.Sink {
@@ -45,6 +46,18 @@ final class RestoreWriter implements KeyExport.Sink {
         out.write(ascii("*" + words.length + "\r\n"));
         for (byte[] word : RemoteServer.request(words)) {
             bulk(word);
+        }
+    }
+
+    /** The follower's clients see all of these commands or none. */
+    void transaction(int selected, List<List<byte[]>> all) throws IOException {
+        if (!all.isEmpty()) {
+            select(selected);
+            command("MULTI");
+            for (List<byte[]> words : all) {
+                command(words.toArray());
+            }
+            command("EXEC");
         }
     }
 

@@ -4,6 +4,7 @@ import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.server.changes.FeedKeys;
 import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.changes.StateReads;
+import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.migration.RdbOutput;
 import java.io.File;
 import java.io.IOException;
@@ -22,15 +23,19 @@ final class SnapshotFile {
     private final OwnAnswers.Waiter waiter;
     private final RdbOutput out;
     private final StateExport export;
-    private final LeftOut leftOut;
+    private final FollowerRun.Tools tools;
+    private final boolean isFollowed;
     private final FeedKeys feedKeys;
 
-    SnapshotFile(FollowerRun.Parts parts, FollowerRun.Tools tools, FileChannel file) throws IOException {
+    SnapshotFile(FollowerRun.Parts parts, FollowerRun.Tools tools, FileChannel file, Handshake.Extent extent)
+            throws IOException {
         this.parts = parts;
         reads = tools.reads();
         waiter = tools.waiter();
-        leftOut = tools.leftOut();
-        out = new RdbOutput(file, tools.answers().libraries());
+        this.tools = tools;
+        isFollowed = extent.hasChanges();
+        out = new RdbOutput(
+                file, extent.hasFunctions() ? tools.answers().libraries() : new byte[DumpPayload.FOOTER_SIZE]);
         export = tools.exportTo(out);
         feedKeys = new FeedKeys(parts.node().catalog());
     }
@@ -52,17 +57,18 @@ final class SnapshotFile {
         StateReads.Scanned page = waiter.await(parts.onLoop(() -> reads.scan(database, "", cursor)));
         Queue<ChangedName> unread = new ArrayDeque<>();
         for (ChangedName name : page.names()) {
-            if (feedKeys.has(name.key())) {
-                leftOut.begin(name.key());
-                leftOut.leaveOut(name.key().userKey(), "it belongs to a feed");
-            } else {
+            if (!feedKeys.has(name.key())) {
                 unread.add(name);
             }
         }
         while (!unread.isEmpty()) {
             checkDisk();
             for (KeyState state : waiter.await(parts.onLoop(() -> reads.readSome(unread)))) {
-                boolean ignored = export.write(state);
+                if (isFollowed) {
+                    tools.shadows().export(state, export, tools.answers());
+                } else {
+                    boolean ignored = export.write(state);
+                }
                 if (StateExport.isLarge(state)) {
                     checkDisk();
                 }

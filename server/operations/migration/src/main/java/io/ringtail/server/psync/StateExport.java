@@ -1,5 +1,6 @@
 package io.ringtail.server.psync;
 
+import io.ringtail.engine.record.Key;
 import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.migration.KeyExport;
@@ -34,18 +35,27 @@ final class StateExport {
 
     /** A large key is read again. Returns whether the sink has got a value. */
     boolean write(KeyState state) throws IOException {
+        if (isLarge(state)) {
+            return writeCurrent(state.key());
+        }
         byte[] key = state.key().userKey();
         leftOut.begin(state.key());
         hasValue = false;
-        if (isLarge(state)) {
-            answers.select(state.key().database());
-            writeLarge(key);
-        } else if (state.type() != null) {
+        if (state.type() != null) {
             export.write(
                     key,
                     state.expireAtMillis() == 0 ? -1 : state.expireAtMillis(),
                     state.content().getFirst());
         }
+        return hasValue;
+    }
+
+    /** Reads the key, and returns whether the sink has got a value. */
+    boolean writeCurrent(Key key) throws IOException {
+        leftOut.begin(key);
+        hasValue = false;
+        answers.select(key.database());
+        writeLarge(key.userKey());
         return hasValue;
     }
 

@@ -33,7 +33,8 @@ public final class Survey {
         CONDITION,
         LAST_BACKUP,
         QUOTA_BYTES,
-        FEEDS
+        FEEDS,
+        SWITCHOVER
     }
 
     private final ClusterNode node;

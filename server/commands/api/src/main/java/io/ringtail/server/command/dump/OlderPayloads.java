@@ -19,6 +19,10 @@ public final class OlderPayloads {
         return needsRedis88(payload[0]);
     }
 
+    public static boolean needsRedis72(int type) {
+        return type == StreamDump.WITH_ACTIVE_TIMES;
+    }
+
     public static boolean needsRedis88(int type) {
         return type == StreamDump.WITH_RELEASED;
     }

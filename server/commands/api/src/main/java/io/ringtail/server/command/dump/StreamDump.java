@@ -63,20 +63,25 @@ final class StreamDump {
     // ---- writing
 
     static void write(OpenStream stream, RdbWriter out) {
-        List<ConsumerGroup> groups = stream.groups();
+        write(stream, 0, stream.size(), out);
+    }
+
+    /** Writes the entries {@code [from, to)}. Groups and producers come only with the last entry. */
+    static void write(OpenStream stream, long from, long to, RdbWriter out) {
+        List<ConsumerGroup> groups = to < stream.size() ? List.of() : stream.groups();
         Producers producers = stream.producers(Window.USUAL);
-        int type = oldestType(groups, producers);
+        int type = to < stream.size() ? WITH_COUNTS : oldestType(groups, producers);
         out.type(type);
         List<byte[]> idsAndNodes = new ArrayList<>();
-        for (long first = 0; first < stream.size(); ) {
-            long end = endOfNode(stream, first);
+        for (long first = from; first < to; ) {
+            long end = Math.min(to, endOfNode(stream, first));
             idsAndNodes.add(bytes(stream.idAt(first)));
             idsAndNodes.add(node(stream, first, end));
             first = end;
         }
         out.length(idsAndNodes.size() / 2);
         idsAndNodes.forEach(out::string);
-        out.length(stream.size());
+        out.length(to - from);
         Stream.of(stream.lastId(), stream.firstId(), stream.deletedId()).forEach(id -> writeId(id, out));
         out.length(stream.entriesAdded());
         out.length(groups.size());
@@ -176,7 +181,7 @@ final class StreamDump {
         return id.writeTo(new EntryBytes(StreamId.SIZE)).array();
     }
 
-    private static void writeId(StreamId id, RdbWriter out) {
+    static void writeId(StreamId id, RdbWriter out) {
         out.length(id.millis());
         out.length(id.sequence());
     }

@@ -1,0 +1,222 @@
+package io.ringtail.server.psync;
+
+import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.engine.record.Key;
+import io.ringtail.server.changes.KeyState;
+import io.ringtail.server.changes.NameMessages;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The large keys that have changed, for one follower. They take turns in short steps, between the batches of small
+ * keys. A collection is compared with its {@link Shadow}, and any other value is sent whole. A key that goes on changing
+ * rests between two passes. Confined to the follower's thread.
+ */
+final class LargeKeys {
+
+    /** With more keys, those whose dump is at hand are sent whole. */
+    private static final int CROWDED_COUNT = 512;
+
+    /** With more keys or bytes of names, the changes wait in the change lists. */
+    private static final int COUNT_MAX = 4096;
+
+    private static final int NAME_BYTES_MAX = 1 << 20;
+
+    /** A rest is so many times the reading time of the pass. Waiting for the follower does not count. */
+    private static final int REST_FACTOR = 4;
+
+    private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** A rest ends when the key has not changed for so long. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** For so long a collection is sent whole after commands have failed to build it. */
+    private static final long WHOLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final class Busy {
+        final Key key;
+        String type = "";
+
+        /** Whether the key has changed since its last pass began. */
+        boolean isChanged;
+
+        long changedNanos;
+
+        /** The follower had all writes before these times: when the key changed, and when the running pass began. */
+        long coveredNanos;
+
+        long passCoveredNanos;
+
+        /** Null between passes. */
+        @Nullable
+        Shadow shadow;
+
+        boolean isBuilding;
+        long costNanos;
+        long restEndNanos;
+        long wholeEndNanos;
+
+        Busy(Key key, long nowNanos) {
+            this.key = key;
+            restEndNanos = nowNanos;
+            wholeEndNanos = nowNanos;
+        }
+
+        boolean isDue(long nowNanos, boolean isUrgent) {
+            return shadow != null
+                    || (isChanged
+                            && (isUrgent || nowNanos - restEndNanos >= 0 || nowNanos - changedNanos > QUIET_NANOS));
+        }
+
+        void dropShadow() {
+            if (shadow != null) {
+                shadow.free();
+                shadow = null;
+            }
+        }
+    }
+
+    private final FollowerRun.Parts parts;
+    private final FollowerRun.Tools tools;
+    private final Shadows shadows;
+    private final RestoreWriter commands;
+    private final StateExport export;
+
+    /** In the order of their turns. */
+    private final LinkedHashMap<ByteBuffer, Busy> byKey = new LinkedHashMap<>();
+
+    LargeKeys(FollowerRun.Parts parts, FollowerRun.Tools tools, RestoreWriter commands) {
+        this.parts = parts;
+        this.tools = tools;
+        this.commands = commands;
+        shadows = tools.shadows();
+        export = tools.exportTo(commands);
+    }
+
+    /** Notes a change. Returns false if the caller has to send the state itself. */
+    boolean take(KeyState state, long coveredNanos) {
+        ByteBuffer id = NameMessages.idOf(state.key());
+        if (!StateExport.isLarge(state) && (byKey.size() > CROWDED_COUNT || !shadows.admit(state))) {
+            if (!byKey.isEmpty() && byKey.remove(id) instanceof Busy former) {
+                former.dropShadow();
+            }
+            shadows.forget(state.key());
+            return false;
+        }
+        Busy busy = byKey.computeIfAbsent(id, _ -> new Busy(state.key(), parts.nanoTime()));
+        busy.type = Objects.requireNonNull(state.type());
+        busy.coveredNanos = busy.isChanged ? busy.coveredNanos : coveredNanos;
+        busy.isChanged =
+                busy.shadow == null || !parts.node().options().flaws().contains(Flaw.CHANGE_DURING_PASS_FORGOTTEN);
+        busy.changedNanos = parts.nanoTime();
+        return true;
+    }
+
+    void clear(int database) {
+        byKey.values().stream().filter(busy -> busy.key.database() == database).forEach(Busy::dropShadow);
+        byKey.values().removeIf(busy -> busy.key.database() == database);
+        shadows.clear(database);
+    }
+
+    /** How far the follower has been given all writes, if the reader has come to a time. */
+    long coveredNanos(long readNanos) {
+        long lagNanos = 0;
+        for (Busy busy : byKey.values()) {
+            if (busy.shadow != null || busy.isChanged) {
+                lagNanos = Math.max(
+                        lagNanos, readNanos - (busy.shadow != null ? busy.passCoveredNanos : busy.coveredNanos));
+            }
+        }
+        return readNanos - lagNanos;
+    }
+
+    /**
+     * Takes steps for about so long, and one at least. Returns whether more steps may be due.
+     *
+     * @param isUrgent ends all rests
+     */
+    boolean work(long nanos, boolean isUrgent) throws IOException {
+        long startNanos = parts.nanoTime();
+        while (true) {
+            long nowNanos = parts.nanoTime();
+            boolean isFull = byKey.size() > COUNT_MAX
+                    || byKey.keySet().stream().mapToLong(ByteBuffer::limit).sum() > NAME_BYTES_MAX;
+            byKey.values()
+                    .removeIf(busy -> busy.shadow == null
+                            && !busy.isChanged
+                            && (isFull || (nowNanos - busy.restEndNanos >= 0 && nowNanos - busy.wholeEndNanos >= 0)));
+            List<Busy> due = byKey.values().stream()
+                    .filter(busy -> busy.isDue(nowNanos, isUrgent || isFull))
+                    .limit(CROWDED_COUNT)
+                    .toList();
+            if (due.isEmpty()) {
+                return false;
+            }
+            for (Busy busy : due) {
+                byKey.putLast(NameMessages.idOf(busy.key), busy);
+                step(busy);
+                if (!isFull && parts.nanoTime() - startNanos >= nanos) {
+                    return true;
+                }
+            }
+        }
+    }
+
+    private void step(Busy busy) throws IOException {
+        long readNanos = tools.answers().readNanos();
+        tools.answers().select(busy.key.database());
+        if (busy.shadow == null) {
+            busy.isChanged = false;
+            busy.passCoveredNanos = busy.coveredNanos;
+            busy.costNanos = 0;
+            busy.isBuilding = false;
+            busy.shadow = shadows.take(busy.key);
+        }
+        if (!compare(busy) && !build(busy)) {
+            commands.select(busy.key.database());
+            if (!export.writeCurrent(busy.key)) {
+                commands.command("UNLINK", busy.key.userKey());
+            }
+        }
+        busy.costNanos += tools.answers().readNanos() - readNanos;
+        busy.restEndNanos = parts.nanoTime() + Math.min(REST_NANOS_MAX, REST_FACTOR * busy.costNanos);
+    }
+
+    /** Begins a new copy. Returns false if the key has to be sent whole. */
+    private boolean build(Busy busy) throws IOException {
+        if (shadows.suit(busy.type) && parts.nanoTime() - busy.wholeEndNanos >= 0) {
+            busy.shadow = shadows.create(busy.key, busy.type);
+            busy.isBuilding = true;
+        }
+        return compare(busy);
+    }
+
+    /** Takes one step of a pass. Returns false if there is no shadow that can take it. */
+    private boolean compare(Busy busy) throws IOException {
+        Shadow shadow = busy.shadow;
+        if (shadow == null) {
+            return false;
+        }
+        Shadow.Step step = shadows.makeRoom() ? shadow.step(tools.answers()) : Shadow.Step.FAILED;
+        if (step == Shadow.Step.FAILED) {
+            busy.dropShadow();
+            busy.wholeEndNanos = parts.nanoTime() + (busy.isBuilding ? WHOLE_NANOS : 0);
+            return false;
+        }
+        commands.transaction(busy.key.database(), shadow.takeCommands());
+        if (step == Shadow.Step.PASSED) {
+            tools.leftOut().begin(busy.key);
+            if (shadow.isLossy()) {
+                tools.leftOut().leaveOut(busy.key.userKey(), "the expiry of its fields, which the target cannot read");
+            }
+            shadows.keep(busy.key, shadow);
+            busy.shadow = null;
+        }
+        return true;
+    }
+}

@@ -1,0 +1,144 @@
+package io.ringtail.server.psync;
+
+import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.engine.record.Key;
+import io.ringtail.server.changes.KeyState;
+import io.ringtail.server.changes.NameMessages;
+import io.ringtail.server.migration.ExportTarget;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Shadow}s of one follower that no pass is using. The least recently used ones make room. A key without a
+ * shadow is sent anew at its next change. Confined to the follower's thread.
+ */
+final class Shadows implements Closeable {
+
+    /** A smaller dump is sent whole. */
+    private static final int DUMP_BYTES_MIN = 900;
+
+    /** A shadow costs a read of its own. So only so many keys get one although their dump is at hand, and then one a tick. */
+    private static final int OPTIONAL_BURST = 1024;
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final FollowerRun.Parts parts;
+    private final ExportTarget target;
+    private final ShadowFile file;
+    private final LinkedHashMap<ByteBuffer, Shadow> byKey = new LinkedHashMap<>();
+    private long optionalNanos;
+
+    Shadows(FollowerRun.Parts parts, ExportTarget target) throws IOException {
+        this.parts = parts;
+        this.target = target;
+        file = new ShadowFile(parts.directory());
+        optionalNanos = parts.nanoTime() - OPTIONAL_BURST * TICK_NANOS;
+    }
+
+    boolean suit(String type) {
+        return Shadow.TYPES.contains(type) && parts.node().allSpeak(ProtocolVersion.ELEMENT_RANGES);
+    }
+
+    /** Whether a key is to be sent by its elements. */
+    boolean admit(KeyState state) {
+        if (state.type() == null || !suit(state.type())) {
+            return false;
+        } else if (StateExport.isLarge(state)) {
+            return true;
+        } else if (state.content().getFirst().length < DUMP_BYTES_MIN) {
+            return false;
+        } else if (byKey.containsKey(NameMessages.idOf(state.key()))) {
+            return true;
+        }
+        long savedNanos = Math.min(parts.nanoTime() - optionalNanos, OPTIONAL_BURST * TICK_NANOS);
+        boolean isAdmitted = savedNanos >= TICK_NANOS;
+        optionalNanos = parts.nanoTime() - savedNanos + (isAdmitted ? TICK_NANOS : 0);
+        return isAdmitted;
+    }
+
+    Shadow create(Key key, String type) throws IOException {
+        return new Shadow(key.userKey(), type, file, parts.setup(), target);
+    }
+
+    /** The caller keeps the shadow again, or frees it. */
+    @Nullable
+    Shadow take(Key key) {
+        return byKey.isEmpty() ? null : byKey.remove(NameMessages.idOf(key));
+    }
+
+    void keep(Key key, Shadow shadow) {
+        byKey.put(NameMessages.idOf(key), shadow);
+    }
+
+    void forget(Key key) {
+        if (take(key) instanceof Shadow shadow) {
+            shadow.free();
+        }
+    }
+
+    void clear(int database) {
+        for (ByteBuffer id : List.copyOf(byKey.keySet())) {
+            byte[] bytes = new byte[id.limit()];
+            id.get(0, bytes);
+            Key key = new Key().setEncoded(bytes, 0, bytes.length);
+            if (key.database() == database) {
+                forget(key);
+            }
+        }
+    }
+
+    /** Returns false if the shadows in use are too large by themselves. */
+    boolean makeRoom() {
+        while (file.isFull() && !byKey.isEmpty()) {
+            byKey.pollFirstEntry().getValue().free();
+        }
+        return !file.isFull();
+    }
+
+    /** Writes a key to the snapshot. It gets a shadow if it does not change meanwhile. */
+    void export(KeyState state, StateExport export, OwnAnswers answers) throws IOException {
+        if (file.isFull() || !admit(state)) {
+            boolean ignored = export.write(state);
+            return;
+        }
+        Shadow shadow = create(state.key(), Objects.requireNonNull(state.type()));
+        answers.select(state.key().database());
+        Shadow.Step step;
+        do {
+            step = shadow.step(answers);
+            var _ = shadow.takeCommands();
+        } while (step == Shadow.Step.GOES_ON && shadow.version() == state.version() && !file.isFull());
+        if (export.writeCurrent(state.key()) && step == Shadow.Step.PASSED && isUnchanged(shadow, state, answers)) {
+            keep(state.key(), shadow);
+        } else {
+            shadow.free();
+        }
+    }
+
+    private static boolean isUnchanged(Shadow shadow, KeyState state, OwnAnswers answers) throws IOException {
+        // Members may expire, or arrive late, under one version. The version of a tree covers all its entries.
+        boolean needsPass = shadow.type.equals("set") || shadow.type.equals("hash");
+        Shadow.Step step;
+        do {
+            step = shadow.step(answers);
+            if (step == Shadow.Step.FAILED
+                    || shadow.version() != state.version()
+                    || !shadow.takeCommands().isEmpty()) {
+                return false;
+            }
+        } while (needsPass && step == Shadow.Step.GOES_ON);
+        shadow.rewind();
+        return true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}
