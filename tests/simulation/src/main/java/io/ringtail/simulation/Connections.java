@@ -37,7 +37,8 @@ final class Connections {
             Result.TOO_LONG,
             Result.NO_SUCH_KEY,
             Result.NO_SUCH_INDEX,
-            Result.DEFINED);
+            Result.DEFINED,
+            Result.OVER_QUOTA);
 
     /**
      * @param lines as {@link Requests} writes them

@@ -32,6 +32,9 @@ record Result(Status status, String text, Span span) {
     /** Stands for the errors of an index, a field or a feed that is defined twice. */
     static final String DEFINED = "DEFINED";
 
+    /** Stands for the error of a write beyond a quota. */
+    static final String OVER_QUOTA = "OVER_QUOTA";
+
     enum Status {
         /** It got a reply that one Redis could give, which may be an error. */
         ANSWERED,
@@ -65,6 +68,9 @@ record Result(Status status, String text, Span span) {
     private static String shortened(String error) {
         if (error.startsWith(WRONGTYPE)) {
             return WRONGTYPE;
+        }
+        if (error.startsWith("OOM the keyspace")) {
+            return OVER_QUOTA;
         }
         if (error.endsWith(": no such index") || error.equalsIgnoreCase("Unknown index name")) {
             return NO_SUCH_INDEX;

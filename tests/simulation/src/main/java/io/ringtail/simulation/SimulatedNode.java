@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,14 @@ public interface SimulatedNode {
 
     /** Where a client is let in: each has its own number, and clients are spread over the loops by it. */
     Entrance entrance(int client);
+
+    /**
+     * Connects a follower, and sends its request.
+     *
+     * @param taker gets the bytes that the node sends, and returns false to cut the link
+     * @param closed is not run if the node crashes
+     */
+    void follow(String request, Predicate<byte[]> taker, Runnable closed);
 
     long memberId();
 

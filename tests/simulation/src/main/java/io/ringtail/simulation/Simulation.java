@@ -97,7 +97,7 @@ public final class Simulation {
     private final Map<String, Long> everSettled = new HashMap<>();
 
     public Simulation(long seed, SimulationOptions options, NodeFactory factory) {
-        this(seed, options, factory, SyncPolicy.ALWAYS, false, false);
+        this(seed, options, factory, SyncPolicy.ALWAYS, StrictWorkload.Kind.FAMILIES, false);
     }
 
     private Simulation(
@@ -105,7 +105,7 @@ public final class Simulation {
             SimulationOptions options,
             NodeFactory factory,
             SyncPolicy syncPolicy,
-            boolean hasSearch,
+            StrictWorkload.Kind kind,
             boolean wantsHome) {
         this.options = options;
         this.syncPolicy = syncPolicy;
@@ -116,7 +116,7 @@ public final class Simulation {
         this.skewMaxMillis = clocksAgree ? 0 : 1 + random.nextLong(SKEW_MAX_MILLIS);
         this.workload = new Workload(random, nodes, datacenters(seed), (seed & 16) == 0, seed % 5 < 2);
         this.hasDatacenters = datacenters(seed) != Workload.Datacenters.NONE;
-        this.deployment = hasSearch
+        this.deployment = kind.compareTo(StrictWorkload.Kind.SEARCH) >= 0
                 ? Deployment.withSearch(new SplittableRandom(seed), syncPolicy)
                 : Deployment.draw(new SplittableRandom(seed), nodes, syncPolicy);
         List<String> home = wantsHome && hasDatacenters && !deployment.isMixed()
@@ -126,7 +126,10 @@ public final class Simulation {
                 world,
                 factory,
                 options,
-                workload.keyspaces().stream().map(each -> each.withHome(home)).toList(),
+                (kind == StrictWorkload.Kind.QUOTA
+                                ? QuotaClients.withQuota(workload.keyspaces())
+                                : workload.keyspaces())
+                        .stream().map(each -> each.withHome(home)).toList(),
                 workload.leastMembers(),
                 1 + random.nextInt(2),
                 mending(seed),
@@ -186,12 +189,7 @@ public final class Simulation {
         SyncPolicy syncPolicy = choices.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
         StrictWorkload.Kind workload = WorkloadChoice.of(seed, options.workloads(), choices);
         Simulation simulation = new Simulation(
-                seed,
-                isSingle ? options.withNodes(1) : options,
-                factory,
-                syncPolicy,
-                workload == StrictWorkload.Kind.SEARCH || workload == StrictWorkload.Kind.FEED,
-                seed % 3 != 0);
+                seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy, workload, seed % 3 != 0);
         return simulation.run(() -> simulation.workStrictly(workload));
     }
 
@@ -241,9 +239,18 @@ public final class Simulation {
             case HOT_KEYS -> new HotKeyClients(world, connections, pacing);
             case QUEUES -> new QueueClients(world, connections, pacing);
             case LONG_COMMANDS -> new FamilyClients(world, pacing, "", true);
+            case FOLLOWER -> new FollowerClients(world, cluster, connections, pacing);
+            case QUOTA -> new QuotaClients(world, cluster, connections, pacing);
             case FEED -> Objects.requireNonNull(feed);
-            case SEARCH -> new SearchClients(world, cluster, connections, pacing,
-                    faults.stream().filter(fault -> mayLoseWrites() && fault.kind() == Fault.Kind.POWER_LOSS).toList());
+            case SEARCH ->
+                new SearchClients(
+                        world,
+                        cluster,
+                        connections,
+                        pacing,
+                        faults.stream()
+                                .filter(fault -> mayLoseWrites() && fault.kind() == Fault.Kind.POWER_LOSS)
+                                .toList());
         };
         for (int i = 0; i < options.clients(); i++) {
             clients.addClient();

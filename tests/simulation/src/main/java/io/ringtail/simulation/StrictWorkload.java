@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The clients of a strict run, and the histories that they keep. Confined to the world's thread. */
 public interface StrictWorkload {
-    /** What the clients of a run do. */
+    /** What the clients of a run do. From {@link #SEARCH} on, the nodes have search, feeds, followers and quotas. */
     enum Kind {
         /** Short pipelines over keys of many types and slots: {@link FamilyClients}. */
         FAMILIES,
@@ -18,7 +18,11 @@ public interface StrictWorkload {
         /** Hashes and JSON documents, their indexes, and searches: {@link SearchClients}. */
         SEARCH,
         /** Keys of many types under the prefix of a feed: {@link FeedClients}. */
-        FEED
+        FEED,
+        /** Large collections, and a follower of one node: {@link FollowerClients}. */
+        FOLLOWER,
+        /** A keyspace that is filled beyond its quota, and emptied: {@link QuotaClients}. */
+        QUOTA
     }
 
     /** Adds a client, which works until {@link #stop}. */

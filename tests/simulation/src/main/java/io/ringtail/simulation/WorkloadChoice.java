@@ -3,6 +3,7 @@ package io.ringtail.simulation;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Chooses the workload of a strict run. Pure.
@@ -22,11 +23,21 @@ final class WorkloadChoice {
     /** The same for feeds. */
     private static final long FIRST_FEED_SEED = 10_003;
 
+    /** The same for followers and quotas, which take turns. */
+    private static final long FIRST_FOLLOWER_SEED = 20_005;
+
     private WorkloadChoice() {}
 
     static StrictWorkload.Kind of(long seed, Set<StrictWorkload.Kind> allowed, RandomGenerator choices) {
         List<StrictWorkload.Kind> others =
                 WORKLOADS.stream().filter(allowed::contains).toList();
+        List<StrictWorkload.Kind> late = Stream.of(StrictWorkload.Kind.FOLLOWER, StrictWorkload.Kind.QUOTA)
+                .filter(allowed::contains)
+                .toList();
+        boolean isLateSeed = seed >= FIRST_FOLLOWER_SEED && (seed - FIRST_FOLLOWER_SEED) % 10 == 0;
+        if (!late.isEmpty() && (isLateSeed || late.size() == allowed.size())) {
+            return late.get(Math.floorMod(seed / 10, late.size()));
+        }
         boolean isSearchSeed = seed >= FIRST_SEARCH_SEED && (seed - FIRST_SEARCH_SEED) % 10 == 0;
         boolean isFeedSeed = seed >= FIRST_FEED_SEED && (seed - FIRST_FEED_SEED) % 10 == 0;
         boolean maySearch = allowed.contains(StrictWorkload.Kind.SEARCH);

@@ -60,6 +60,7 @@ import io.ringtail.server.config.Configuration;
 import io.ringtail.server.feed.FeedCommands;
 import io.ringtail.server.feed.Feeds;
 import io.ringtail.server.orphan.CollectCommand;
+import io.ringtail.server.psync.PsyncCommands;
 import io.ringtail.server.search.command.SearchCommands;
 import io.ringtail.simulation.Entrance;
 import io.ringtail.simulation.NodeFactory;
@@ -88,6 +89,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +127,8 @@ final class RunningNode implements SimulatedNode {
     private final Services services;
     private final StoreSession reader;
     private final @Nullable SimulatedSearch search;
-    private final @Nullable Feeds feeds;
+    private @Nullable Feeds feeds;
+    private @Nullable SimulatedOutflow outflow;
     private boolean syncing;
     private @Nullable Topology fingerprinted;
     private String fingerprint = "";
@@ -225,9 +228,12 @@ final class RunningNode implements SimulatedNode {
         search = setup.program().hasSearch()
                 ? new SimulatedSearch(node, services, loops.getFirst(), DIRECTORY, indexes.get())
                 : null;
-        feeds = setup.program().hasSearch()
-                ? new Feeds(services, node, new NameMessages(node), loops.getFirst().ownCommands(), new Survey(node))
-                : null;
+        if (setup.program().hasSearch()) {
+            NameMessages messages = new NameMessages(node);
+            Survey survey = new Survey(node);
+            feeds = new Feeds(services, node, messages, loops.getFirst().ownCommands(), survey);
+            outflow = new SimulatedOutflow(services, node, loops.getFirst(), messages, survey);
+        }
     }
 
     private void register(CommandTable table) {
@@ -237,6 +243,7 @@ final class RunningNode implements SimulatedNode {
         if (setup.program().hasSearch()) {
             SearchCommands.register(table, () -> Objects.requireNonNull(search).context());
             FeedCommands.register(table, () -> Objects.requireNonNull(feeds));
+            PsyncCommands.register(table, () -> Objects.requireNonNull(outflow).followers);
         }
     }
 
@@ -297,7 +304,15 @@ final class RunningNode implements SimulatedNode {
     }
 
     @Override
+    public void follow(String request, Predicate<byte[]> taker, Runnable closed) {
+        Objects.requireNonNull(outflow).follow(request, taker, closed);
+    }
+
+    @Override
     public void start() {
+        if (outflow != null && setup.keyspaces().stream().anyMatch(Keyspace::hasQuota)) {
+            loops.getFirst().loop().execute(outflow::measureQuotas);
+        }
         loops.forEach(NodeClients::start);
         controlTransport.start(node.controlListener());
         MembershipSettings settings = new MembershipSettings(
@@ -442,6 +457,9 @@ final class RunningNode implements SimulatedNode {
             }
             if (search != null) {
                 search.close();
+            }
+            if (outflow != null) {
+                outflow.close();
             }
             services.scripts().threads().close();
             loops.forEach(NodeClients::close);

@@ -1,0 +1,133 @@
+package io.ringtail.simulation;
+
+import io.netty.buffer.Unpooled;
+import io.ringtail.cluster.topology.IndexEntry;
+import io.ringtail.protocol.ProtocolException;
+import io.ringtail.protocol.client.Reply;
+import io.ringtail.protocol.client.ReplyDecoder;
+import io.ringtail.protocol.client.ReplyLimits;
+import io.ringtail.server.command.dump.RdbFile;
+import io.ringtail.server.command.dump.RdbInput;
+import io.ringtail.server.command.dump.Rebuilding;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A replica as Redis is one, for hashes, sorted sets and lists. Confined to the world's thread. */
+final class ModelFollower {
+
+    private static final Pattern GREETING = Pattern.compile("\\s*\\+(?:CONTINUE|FULLRESYNC (\\w+) 0\\s+\\$(\\d+))\r\n");
+
+    /** A field or a member is its name, a blank and its value. */
+    private final Map<String, List<String>> byKey = new TreeMap<>();
+
+    private ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
+    private String history = "?";
+    private long offset;
+
+    /** Null once commands come. */
+    private @Nullable String beginning = "";
+
+    /** Returns the request for a new link. */
+    String connect() {
+        beginning = "";
+        return "PSYNC " + history + " " + (offset + 1) + "\r\nREPLCONF ACK 0\r\n";
+    }
+
+    List<String> elements(String key) {
+        return byKey.getOrDefault(key, List.of());
+    }
+
+    /** Returns false if the node has refused. */
+    boolean take(byte[] bytes) {
+        try {
+            if (beginning != null) {
+                return greet(beginning + IndexEntry.text(bytes));
+            }
+            offset += bytes.length;
+            decoder.feed(Unpooled.wrappedBuffer(bytes));
+            while (decoder.next() instanceof Reply.Array(List<Reply> words)) {
+                apply(words.stream().map(word -> ((Reply.Bulk) word).bytes()).toList());
+            }
+            return true;
+        } catch (IOException | ProtocolException e) {
+            throw new IllegalStateException("a follower cannot read what it is sent", e);
+        }
+    }
+
+    private boolean greet(String text) throws IOException {
+        beginning = text;
+        Matcher greeting = GREETING.matcher(text);
+        if (!greeting.lookingAt()) {
+            return !text.contains("-");
+        }
+        int end = greeting.end() + (greeting.group(2) == null ? 0 : Integer.parseInt(greeting.group(2)));
+        if (text.length() < end) {
+            return true;
+        }
+        if (end > greeting.end()) {
+            history = greeting.group(1);
+            offset = 0;
+            decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
+            byKey.clear();
+            InputStream file = new ByteArrayInputStream(IndexEntry.bytes(text.substring(greeting.end(), end)));
+            RdbFile.read(new RdbInput(file, "the snapshot"), new RdbFile.Visitor() {
+                @Override
+                public void key(byte[] key, long endMillis, byte[] payload) {
+                    restore(key, payload);
+                }
+            });
+        }
+        beginning = null;
+        return take(IndexEntry.bytes(text.substring(end)));
+    }
+
+    private void restore(byte[] key, byte[] payload) {
+        byKey.remove(IndexEntry.text(key));
+        if (Rebuilding.isCollection(payload)) {
+            Rebuilding.of(key, payload, this::apply);
+        }
+    }
+
+    private void apply(List<byte[]> command) {
+        List<String> words = command.stream().map(IndexEntry::text).toList();
+        if (words.size() < 2 || !words.get(1).startsWith(FollowerClients.PREFIX)) {
+            return;
+        }
+        List<String> held = byKey.computeIfAbsent(words.get(1), _ -> new ArrayList<>());
+        List<String> rest = words.subList(2, words.size());
+        switch (words.getFirst()) {
+            case "RESTORE" -> restore(command.get(1), command.get(3));
+            case "UNLINK" -> held.clear();
+            case "HDEL", "ZREM" -> rest.forEach(name -> held.removeIf(each -> each.startsWith(name + " ")));
+            case "HSET", "ZADD" -> {
+                for (int i = words.getFirst().equals("HSET") ? 0 : 1; i < rest.size(); i += 2) {
+                    String name = rest.get(i) + " ";
+                    held.removeIf(each -> each.startsWith(name));
+                    held.add(name + rest.get(i ^ 1));
+                }
+                held.sort(null);
+            }
+            case "RPUSH" -> held.addAll(rest);
+            case "LPUSH" -> held.addAll(0, rest.reversed());
+            case "LSET" -> held.set(Integer.parseInt(rest.getFirst()), rest.getLast());
+            case "LINSERT" -> held.add(held.indexOf(rest.get(1)) + 1, rest.getLast());
+            case "LREM" -> held.removeIf(rest.getLast()::equals);
+            case "LTRIM" -> {
+                held.subList(Math.floorMod(Integer.parseInt(rest.getLast()), held.size()) + 1, held.size())
+                        .clear();
+                held.subList(0, Integer.parseInt(rest.getFirst())).clear();
+            }
+            // A replica waits to be told that a key has expired.
+            case "PEXPIREAT", "PERSIST" -> {}
+            default -> throw new IllegalStateException("a follower is sent " + words);
+        }
+    }
+}
