@@ -28,6 +28,7 @@ public final class FollowCommand extends Subcommand {
 
     enum Part {
         lag,
+        large,
         stalled,
         feed,
         equal
@@ -55,6 +56,9 @@ public final class FollowCommand extends Subcommand {
     @Option(names = "--fill", paramLabel = "SHARE", description = "of the data that a mix starts with, up to 1")
     private double fillShare = 0.05;
 
+    @Option(names = "--elements", paramLabel = "COUNT", description = "of each type, in the part 'large'")
+    private int elements = 1_000_000;
+
     private int serverCore = -1;
 
     @Override
@@ -62,6 +66,7 @@ public final class FollowCommand extends Subcommand {
         requireWithin("--seconds", seconds, 0.1, 3600);
         requireWithin("--rounds", rounds, 1, 1000);
         requireWithin("--warmup-seconds", warmupSeconds, 0, 3600);
+        requireWithin("--elements", elements, 10_000, 100_000_000);
         requireWithin("--fill", fillShare, 0, 1);
         if (parts.contains(Part.equal)) {
             // First, because its many processes take any core.
@@ -82,7 +87,9 @@ public final class FollowCommand extends Subcommand {
             }
         }
         for (int nodes : List.of(1, 3)) {
-            if (parts.contains(Part.lag) || parts.contains(nodes == 1 ? Part.stalled : Part.feed)) {
+            if (parts.contains(Part.lag)
+                    || parts.contains(Part.large)
+                    || parts.contains(nodes == 1 ? Part.stalled : Part.feed)) {
                 measure(table, nodes);
             }
         }
@@ -99,6 +106,11 @@ public final class FollowCommand extends Subcommand {
         try (SystemUnderTest source = SystemUnderTest.ringtail("Ringtail", nodes, true, node)) {
             if (parts.contains(Part.lag)) {
                 measureLag(table, source, nodes == 1 ? 30_000 : 10_000);
+            }
+            if (parts.contains(Part.large)) {
+                try (ServerUnderTest follower = startRedis(serverCore < 0 ? -1 : 1)) {
+                    FollowLarge.run(source, follower, elements, seconds, this::say);
+                }
             }
             if (nodes == 1 && parts.contains(Part.stalled)) {
                 measureStalled(source);

@@ -78,7 +78,11 @@ final class FollowLag {
     Round measure(double rate, double seconds) throws IOException {
         long firstKey = nextKey;
         nextKey += (long) (rate * seconds) + PIPELINE;
-        CompletableFuture<Double> load = DriverThreads.start(() -> write(source.ports(), rate, seconds, firstKey));
+        return measure(DriverThreads.start(() -> write(source.ports(), rate, seconds, firstKey)));
+    }
+
+    /** @param load completes with its writes a second */
+    Round measure(CompletableFuture<Double> load) throws IOException {
         Histogram lags = new Histogram(3);
         Map<String, Long> awaited = new LinkedHashMap<>();
         try (BlockingClient writer = new BlockingClient(source.ports()[0], TIMEOUT_MILLIS);

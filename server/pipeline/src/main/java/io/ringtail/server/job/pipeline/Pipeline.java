@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
-import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobExecutor;
@@ -451,18 +450,6 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
     /** Of the requests of jobs that wait. */
     public long requestBytes() {
         return lanes.bytes() + (head == null || isFree() || head.queued() != null ? 0 : head.bytes());
-    }
-
-    /** Whether no job can write before it has passed the check for {@code CLIENT PAUSE}. */
-    public boolean isAtRest() {
-        boolean waits = state() == Wait.POSTPONED || state() instanceof Blocked;
-        return (head == null
-                        || isFree()
-                        || waits
-                        || (state() == Wait.CALLBACK && head.has(CommandFlag.AWAITS) && head.has(CommandFlag.NO_MULTI)))
-                && lanes.isEmpty()
-                && !hasWrittenInTurn
-                && holdsNothing();
     }
 
     public boolean hasNothingInTurn() {
