@@ -12,10 +12,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FollowerAndQuotaRunsTest {
 
     @ParameterizedTest
-    @CsvSource({"FOLLOWER, 1, 2, CHANGE_DURING_PASS_FORGOTTEN, FollowerEqualsKeys", "QUOTA, 4, 1, QUOTA_OF_OWN_REPLICAS, QuotaHolds"})
+    @CsvSource({
+        "FOLLOWER, 1, 2, CHANGE_DURING_PASS_FORGOTTEN, FollowerEqualsKeys",
+        "QUOTA, 4, 1, QUOTA_OF_OWN_REPLICAS, QuotaHolds"
+    })
     void aRunFailsOnlyWithItsFlaw(StrictWorkload.Kind kind, int nodes, long seed, Flaw flaw, String checker) {
-        SimulationOptions options = SimulationOptions.DEFAULT.withWorkloads(Set.of(kind)).withNodes(nodes);
-        SimulationResult bad = SeedRange.firstBad(seed, seed, each -> Simulation.runStrict(each, options, new RunningNodeFactory()), _ -> {});
+        SimulationOptions options =
+                SimulationOptions.DEFAULT.withWorkloads(Set.of(kind)).withNodes(nodes);
+        SimulationResult bad = SeedRange.firstBad(
+                seed, seed, each -> Simulation.runStrict(each, options, new RunningNodeFactory()), _ -> {});
 
         assertThat(bad).as(() -> bad == null ? "" : bad.report()).isNull();
         SeedRange.assertFindsInStrictRun(checker, seed, options.withFlaws(Set.of(flaw)));

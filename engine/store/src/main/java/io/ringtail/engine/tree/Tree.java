@@ -42,8 +42,8 @@ public abstract class Tree {
     public abstract Tree seek(long rank);
 
     /**
-     * The sum of the hashes of the entries {@code [from, to)}, if the tree can tell it with little work. It moves to any
-     * entry.
+     * The sum of the hashes of the entries {@code [from, to)}, if the tree can tell it with little work. It moves to
+     * any entry.
      *
      * @param hash of the current entry. Sums are cached, so all callers must give an entry the same hash
      */

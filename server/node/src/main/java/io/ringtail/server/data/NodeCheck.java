@@ -77,7 +77,7 @@ public final class NodeCheck {
             read("functions", id -> NodeFile.functions(files, directory, id).read());
             read(
                     "psync-settings",
-                    id -> NodeFile.followerSettings(files, directory, id).read());
+                    id -> NodeFile.followerSettings(directory, id).read());
             read("last-backup", id -> NodeFile.lastBackup(files, directory, id).read());
             if (!readNames.isEmpty()) {
                 report.say(directory + ": " + String.join(", ", readNames));

@@ -4,6 +4,7 @@ import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileHeader;
 import io.ringtail.engine.io.FileSystem;
+import io.ringtail.engine.io.LocalFileSystem;
 import io.ringtail.engine.io.ReadableFile;
 import io.ringtail.engine.io.WritableFile;
 import io.ringtail.server.config.SmallFile;
@@ -50,8 +51,8 @@ public record NodeFile(FileSystem files, Path directory, long nodeId, String nam
         return new NodeFile(files, directory, nodeId, "search-followed", "RFOL", false);
     }
 
-    public static NodeFile followerSettings(FileSystem files, Path directory, long nodeId) {
-        return new NodeFile(files, directory, nodeId, "psync-settings", "RPSY", false);
+    public static NodeFile followerSettings(Path directory, long nodeId) {
+        return new NodeFile(new LocalFileSystem(), directory, nodeId, "psync-settings", "RPSY", false);
     }
 
     static NodeFile peers(FileSystem files, Path directory, long nodeId) {

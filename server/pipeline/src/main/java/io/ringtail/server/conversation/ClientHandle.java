@@ -1,5 +1,6 @@
 package io.ringtail.server.conversation;
 
+import io.ringtail.server.job.pipeline.PauseDrain;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
 import io.ringtail.server.session.Connection;
@@ -187,7 +188,7 @@ final class ClientHandle implements Connection {
 
     @Override
     public CompletableFuture<Boolean> isAtRest() {
-        return CompletableFuture.supplyAsync(pipeline::isAtRest, loop.turns::execute);
+        return CompletableFuture.supplyAsync(() -> PauseDrain.isAtRest(pipeline), loop.turns::execute);
     }
 
     private void pushHere(byte[] encoded) {

@@ -14,6 +14,7 @@ import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.psync.FollowerRuns;
+import io.ringtail.server.psync.FollowerSetup;
 import io.ringtail.simulation.world.SimulatedThread;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,8 +41,8 @@ final class SimulatedOutflow implements ThreadHost {
 
     SimulatedOutflow(Services services, ClusterNode node, NodeClients clients, NameMessages messages, Survey survey) {
         this.clients = clients;
-        FollowerRuns.Setup setup =
-                new FollowerRuns.Setup(this, Path.of(System.getProperty("java.io.tmpdir")), SmallFile.NONE, 3, 2);
+        FollowerSetup setup =
+                new FollowerSetup(this, Path.of(System.getProperty("java.io.tmpdir")), SmallFile.NONE, 3, 2);
         followers = new FollowerRuns(services, node, messages, clients.ownCommands(), survey, setup);
         evictor = new Evictor(services, node, survey, clients.ownCommands(), this);
     }

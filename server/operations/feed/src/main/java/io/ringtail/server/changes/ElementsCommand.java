@@ -47,7 +47,7 @@ public final class ElementsCommand {
 
     private static final int FROM = 2;
     private static final int BYTES_MAX = 256 << 10;
-    private static final int SCANNED_ELEMENTS = 4096;
+    private static final int SCANNED_ELEMENTS = 2048;
     private static final int STREAM_SUMMARY_COUNT = 6;
     private static final byte STREAM_CONSUMERS = 2;
     private static final byte STREAM_INDEXES = 4;
@@ -64,6 +64,10 @@ public final class ElementsCommand {
     private byte[] bound;
     private long digest;
     private long readBytes;
+
+    /** Members cost more than the entries of a tree, because a quorum has to send them. */
+    private int memberCount;
+
     private Ending ending = Ending.END;
     private byte[] cut = NONE;
     private boolean isOver;
@@ -236,6 +240,7 @@ public final class ElementsCommand {
                 cursor.pauseAfter(SCANNED_ELEMENTS);
                 while (!isOver && cursor.next()) {
                     lastHash = MemberKeys.hash(cursor.key());
+                    memberCount++;
                     members.visit(cursor, visitor);
                 }
             } while (!isOver && cursor.isPaused() && Long.compareUnsigned(cursor.pausedAt(), lastHash) <= 0);
@@ -293,7 +298,7 @@ public final class ElementsCommand {
 
     private void beginRange() {
         int next = FROM + 1 + 2 * answered.size();
-        if (next == call.count() || readBytes >= BYTES_MAX) {
+        if (next == call.count() || readBytes >= BYTES_MAX || memberCount >= SCANNED_ELEMENTS * 3 / 4) {
             stop(Ending.MORE);
         } else {
             bound = call.bytes(next);

@@ -71,11 +71,12 @@ abstract class ElementEdits {
     }
 
     /** For a command that takes any number of elements behind its key. It continues the last command if it can. */
-    final void gather(String name, Object... words) {
+    final void gather(String name, Object first, Object... others) {
         if (commands.isEmpty()
                 || !Arrays.equals(commands.getLast().getFirst(), name.getBytes(StandardCharsets.US_ASCII))) {
             emit(name, key);
         }
-        commands.getLast().addAll(RemoteServer.request(words));
+        commands.getLast().addAll(RemoteServer.request(first));
+        commands.getLast().addAll(RemoteServer.request(others));
     }
 }

@@ -62,7 +62,9 @@ final class FollowerLag {
         unacknowledged.add(new Mark(offset, coveredNanos));
         boolean isAwaited = false;
         for (Question question : questions) {
-            isAwaited |= coveredNanos - question.askedNanos > 0 && question.offset.complete(offset);
+            isAwaited |= coveredNanos - question.askedNanos > 0
+                    && question.offset.complete(offset)
+                    && !question.arrival.isDone();
         }
         passMarks();
         return isAwaited && acknowledgedOffset < offset;
@@ -108,7 +110,9 @@ final class FollowerLag {
         return acknowledgedOffset;
     }
 
-    /** Whether a question is worth its wait: the follower is alive, and has all that was sent or lacks only expiries. */
+    /**
+     * Whether a question is worth its wait: the follower is alive, and has all that was sent or lacks only expiries.
+     */
     synchronized boolean mayLackNothing(long nowNanos) {
         return acknowledgedOffset >= 0
                 && nowNanos - heardNanos < SILENCE_NANOS

@@ -61,7 +61,7 @@ final class FollowerRun {
             ClusterNode node,
             NameMessages messages,
             OwnCommands own,
-            FollowerRuns.Setup setup,
+            FollowerSetup setup,
             KeptSettings settings) {
 
         Path directory() {
@@ -171,8 +171,8 @@ final class FollowerRun {
     }
 
     /**
-     * Returns false if the follower needs a full copy. A copy of a follower has its replication id, and must not take its
-     * link. Behind one address, two such rivals show by taking the link in turn.
+     * Returns false if the follower needs a full copy. A copy of a follower has its replication id, and must not take
+     * its link. Behind one address, two such rivals show by taking the link in turn.
      */
     synchronized boolean resume(FollowerLink link, long offset) {
         if (link().isOpen()) {

@@ -7,12 +7,9 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.service.ChangeReaders.FollowerFigures;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
-import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.RateLimitedLog;
-import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.session.Session;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,20 +36,6 @@ public final class FollowerRuns {
     /** How long {@code INFO} waits to learn that a follower lacks nothing. */
     private static final int PROBE_MILLIS = 500;
 
-    /**
-     * What differs in a simulation.
-     *
-     * @param directory for temporary files
-     * @param settings see {@link KeptSettings}
-     * @param rangeElements in one range of a {@link Shadow}, at most
-     * @param stepRanges that one read compares, at most
-     */
-    public record Setup(ThreadHost threads, Path directory, SmallFile settings, int rangeElements, int stepRanges) {
-        public static Setup ofServer(Path directory, SmallFile settings) {
-            return new Setup(ThreadHost.SYSTEM, directory, settings, 256, 256);
-        }
-    }
-
     final Switchover switchover;
     final FollowerRun.Parts parts;
     private final WatchOfAll watch;
@@ -64,8 +47,13 @@ public final class FollowerRuns {
     private boolean isClosed;
 
     public FollowerRuns(
-            Services services, ClusterNode node, NameMessages messages, OwnCommands own, Survey survey, Setup setup) {
-        KeptSettings settings = new KeptSettings(services.configuration(), setup.settings, setup.threads);
+            Services services,
+            ClusterNode node,
+            NameMessages messages,
+            OwnCommands own,
+            Survey survey,
+            FollowerSetup setup) {
+        KeptSettings settings = new KeptSettings(services.configuration(), setup.settings(), setup.threads());
         parts = new FollowerRun.Parts(services, node, messages, own, setup, settings);
         switchover = new Switchover(parts, survey);
         watch = new WatchOfAll(node);

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what {@code CONFIG SET} has told a node about its followers over a restart. A follower asks again at once, and a
- * snapshot in the wrong form ends its process. A node that is started with another value than before takes that one.
+ * Keeps what {@code CONFIG SET} has told a node about its followers over a restart. A follower asks again at once, and
+ * a snapshot in the wrong form ends its process. A node that is started with another value than before takes that one.
  * Layout in {@code docs/formats/change-list.md}. Safe for concurrent use.
  */
 final class KeptSettings {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The large keys that have changed, for one follower. They take turns in short steps, between the batches of small
- * keys. A collection is compared with its {@link Shadow}, and any other value is sent whole. A key that goes on changing
- * rests between two passes. Confined to the follower's thread.
+ * keys. A collection is compared with its {@link Shadow}, and any other value is sent whole. A key that goes on
+ * changing rests between two passes. Confined to the follower's thread.
  */
 final class LargeKeys {
 

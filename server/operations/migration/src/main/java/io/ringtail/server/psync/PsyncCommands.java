@@ -78,7 +78,7 @@ public final class PsyncCommands {
                         "Tells the offset at which a follower has all writes until now.",
                         "replicationid");
         table.add("rt.switchover", -2, commands::switchOver)
-                .flags(ADMIN, NOSCRIPT, NO_MULTI, AWAITS, CommandFlag.ALL_DATABASES)
+                .flags(ADMIN, NOSCRIPT, NO_MULTI, AWAITS)
                 .docs(
                         "ringtail",
                         "0.5.0",
@@ -170,8 +170,12 @@ public final class PsyncCommands {
             if (run == null) {
                 throw new CommandException("ERR this node has no follower with that replication id");
             }
-            FollowerLag.Question question = run.ask(true);
-            var unused = question.arrival().completeOnTimeout(false, OFFSET_PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            FollowerLag.Question question = run.ask(false);
+            // Nobody waits for the acknowledgement.
+            var unused = question.offset()
+                    .thenApply(_ -> false)
+                    .completeOnTimeout(false, OFFSET_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                    .thenAccept(question.arrival()::complete);
             return question.offset()
                     .copy()
                     .completeOnTimeout(UNKNOWN, OFFSET_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)

@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * What one follower has of one collection: the key and a hash of each element, in ranges. A <i>pass</i> compares all
- * ranges with the cluster in short steps, and makes commands of the differences. This is range-based set reconciliation.
- * Confined to the follower's thread; its owner calls {@link #free}.
+ * ranges with the cluster in short steps, and makes commands of the differences. This is range-based set
+ * reconciliation. Confined to the follower's thread; its owner calls {@link #free}.
  *
  * <ol>
  *   <li>After each step the shadow describes the follower's copy, although that may mix several moments.
@@ -47,7 +47,7 @@ final class Shadow {
 
     final String type;
     private final ShadowFile file;
-    private final FollowerRuns.Setup setup;
+    private final FollowerSetup setup;
     private final ElementEdits edits;
     private final List<Range> ranges = new ArrayList<>();
 
@@ -60,7 +60,7 @@ final class Shadow {
     private long chargedBytes;
 
     /** Its first commands replace whatever the follower has. */
-    Shadow(byte[] key, String type, ShadowFile file, FollowerRuns.Setup setup, ExportTarget target) throws IOException {
+    Shadow(byte[] key, String type, ShadowFile file, FollowerSetup setup, ExportTarget target) throws IOException {
         this.type = type;
         this.file = file;
         this.setup = setup;

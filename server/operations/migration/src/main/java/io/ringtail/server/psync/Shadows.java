@@ -23,7 +23,10 @@ final class Shadows implements Closeable {
     /** A smaller dump is sent whole. */
     private static final int DUMP_BYTES_MIN = 900;
 
-    /** A shadow costs a read of its own. So only so many keys get one although their dump is at hand, and then one a tick. */
+    /**
+     * A shadow costs a read of its own. So only so many keys get one although their dump is at hand, and then one a
+     * tick.
+     */
     private static final int OPTIONAL_BURST = 1024;
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

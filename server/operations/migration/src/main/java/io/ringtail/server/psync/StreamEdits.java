@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /**
  * Changes a stream with its groups, consumers and pending entries. Confined to the follower's thread.
  *
- * <p>{@code XCLAIM} makes only an existing entry pending. So a new copy gets its groups in a first pass, while the stream
- * is empty and can take a placeholder of any id. Later, an element is <i>put off</i> if the follower lacks what it
- * refers to: the shadow gets a wrong hash for it, so the next pass finds it again.
+ * <p>{@code XCLAIM} makes only an existing entry pending. So a new copy gets its groups in a first pass, while the
+ * stream is empty and can take a placeholder of any id. Later, an element is <i>put off</i> if the follower lacks what
+ * it refers to: the shadow gets a wrong hash for it, so the next pass finds it again.
  */
 final class StreamEdits extends ElementEdits {
 
