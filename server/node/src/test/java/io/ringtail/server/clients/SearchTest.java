@@ -283,6 +283,23 @@ class SearchTest {
     }
 
     @Test
+    void aCursorFailsIfItsIndexIsAlteredBetweenTwoBatches() throws IOException {
+        run("FT.CREATE i PREFIX 1 d: SCHEMA t TAG");
+        for (int i = 0; i < 60; i++) {
+            run("HSET d:" + i + " t a price " + i + " body " + "x".repeat(100_000));
+        }
+        String page = ask("FT.AGGREGATE i * LOAD 2 price body SORTBY 1 @price MAX 99 WITHCURSOR COUNT 1");
+        String cursor = page.substring(page.lastIndexOf(':') + 1, page.length() - 1);
+        run("FT.ALTER i SCHEMA ADD price NUMERIC");
+
+        while (page.endsWith(cursor + "]")) {
+            page = ask("FT.CURSOR READ i " + cursor);
+        }
+
+        assertThat(page).startsWith("-ERR the index was altered");
+    }
+
+    @Test
     void theDefaultDialectCanBeSet() throws IOException {
         createIndex();
         run("FT.CONFIG SET DEFAULT_DIALECT 2", "FT.SEARCH i @n>1");

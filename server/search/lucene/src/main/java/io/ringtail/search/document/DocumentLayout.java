@@ -14,7 +14,7 @@ import org.apache.lucene.util.NumericUtils;
  * id           term and column: the id of the key
  * written      column: when the key was written
  * fingerprint  column: a hash of the indexed values
- * present      column: a bit for each of the first 64 indexed values that the key has
+ * present      column: a bit for each of the first 32 indexed values that the key has, and a hash of its others' names
  * expiry       term and column: when the key must be read again; only if it expires
  * score        column: the value of SCORE_FIELD; only if the key has one
  * missing      a term for each field with INDEXMISSING that the key lacks

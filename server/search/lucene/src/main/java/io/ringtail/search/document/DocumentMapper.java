@@ -62,17 +62,25 @@ public record DocumentMapper(IndexDefinition definition) {
     public long present(Content content) {
         Map<String, byte[]> values = content.byName();
         List<String> names = definition.indexed().names();
-        long present = 0;
-        for (int i = 0; i < Math.min(names.size(), Long.SIZE); i++) {
-            present |= values.containsKey(names.get(i)) ? 1L << i : 0;
+        long bits = 0;
+        long rest = 0;
+        for (int i = 0; i < names.size(); i++) {
+            if (!values.containsKey(names.get(i))) {
+                continue;
+            }
+            if (i < Integer.SIZE) {
+                bits |= 1L << i;
+            } else {
+                rest = Fingerprint.add(rest, names.get(i).getBytes(StandardCharsets.UTF_8));
+            }
         }
-        return present;
+        return rest << Integer.SIZE | bits;
     }
 
     /** Whether a content may lack a value that an earlier document of its key has. */
     public boolean mayHaveLost(long presentBefore, Content content) {
-        return (presentBefore & ~present(content)) != 0
-                || definition.indexed().names().size() > Long.SIZE;
+        long now = present(content);
+        return (presentBefore & ~now) != 0 || presentBefore >>> Integer.SIZE != now >>> Integer.SIZE;
     }
 
     /** The fields of the document, which may be indexed once. Null if the FILTER of the index leaves the key out. */

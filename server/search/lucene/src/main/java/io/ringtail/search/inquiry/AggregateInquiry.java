@@ -32,7 +32,12 @@ import org.jspecify.annotations.Nullable;
  */
 record AggregateInquiry(MatchRequest matching, AggregatePlan plan, long timeoutMillis) implements Inquiry {
     /** Bounds the time of a batch whose FILTER keeps few rows. */
-    private static final int BATCH_MATCHES_MAX = 4096;
+    private static final int BATCH_MATCHES_MAX = 1 << 16;
+
+    /** Each batch runs the query. So a batch that stays empty goes on over one in so many of all matches. */
+    private static final int BATCH_SHARE = 8;
+
+    private static final int PAGE_MATCHES = 4096;
 
     static AggregateInquiry parse(IndexDefinition definition, List<byte[]> words) {
         QueryOptions options = new QueryOptions(definition);
@@ -54,6 +59,11 @@ record AggregateInquiry(MatchRequest matching, AggregatePlan plan, long timeoutM
     @Override
     public int fieldsNeeded() {
         return matching.fieldsNeeded();
+    }
+
+    @Override
+    public int fieldsNegated() {
+        return matching.query().fieldsNegated();
     }
 
     @Override
@@ -91,16 +101,27 @@ record AggregateInquiry(MatchRequest matching, AggregatePlan plan, long timeoutM
                 feed.accept(hit);
             }
         } else if (part.startId() instanceof byte[] startId) {
-            Matches.Page page = matches.behind(startId, BATCH_MATCHES_MAX);
+            offerBatch(matches, startId, part, feed);
+        } else {
+            matches.forEach(feed);
+        }
+    }
+
+    private static void offerBatch(Matches matches, byte[] startId, PartialAggregation part, Matches.HitConsumer feed)
+            throws IOException {
+        byte[] lastId = startId;
+        for (int offered = PAGE_MATCHES; ; offered += PAGE_MATCHES) {
+            Matches.Page page = matches.behind(lastId, PAGE_MATCHES);
             List<Hit> hits = page.hits();
             for (int i = 0; i < hits.size() && !part.isFull(); i++) {
                 feed.accept(hits.get(i));
             }
-            part.endBatch(
-                    page.total(),
-                    hits.size() < BATCH_MATCHES_MAX ? null : hits.getLast().id());
-        } else {
-            matches.forEach(feed);
+            matches.release(page);
+            lastId = hits.size() < PAGE_MATCHES ? null : hits.getLast().id();
+            if (lastId == null || part.isFull() || offered >= Math.min(BATCH_MATCHES_MAX, page.total() / BATCH_SHARE)) {
+                part.endBatch(page.total(), lastId);
+                return;
+            }
         }
     }
 

@@ -25,6 +25,11 @@ public interface Inquiry {
         return 0;
     }
 
+    /** So many suffice for an answer that may lack keys, but has none that the query excludes. */
+    default int fieldsNegated() {
+        return 0;
+    }
+
     /** Numbers that must be added up over all slots before any node can answer. Empty if there are none. */
     default List<Long> statistics(LocalIndex index, Scope scope) throws IOException {
         return List.of();

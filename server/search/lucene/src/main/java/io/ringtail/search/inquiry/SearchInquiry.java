@@ -46,6 +46,11 @@ final class SearchInquiry implements Inquiry {
     }
 
     @Override
+    public int fieldsNegated() {
+        return request.matching().query().fieldsNegated();
+    }
+
+    @Override
     public List<Long> statistics(LocalIndex index, Scope scope) throws IOException {
         return index.read(snapshot -> Relevance.count(request.matching(), snapshot, scope.slots(), scope.allowance()));
     }

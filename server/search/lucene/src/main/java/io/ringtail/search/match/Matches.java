@@ -68,6 +68,12 @@ public final class Matches {
     private final boolean needsRelevance;
     private final int windowDocs;
 
+    /** @param documents null if all documents match */
+    private record Marked(long total, @Nullable Bits documents) {}
+
+    /** Is kept so that several calls of {@link #behind} run the query once. */
+    private @Nullable Marked marked;
+
     /**
      * @param scope what the matches must match beside the query, if anything
      * @param statistics see {@link Relevance}
@@ -78,7 +84,7 @@ public final class Matches {
         this.reader = reader;
         this.request = request;
         this.allowance = allowance;
-        Relevance relevance = new Relevance(request, statistics);
+        Relevance relevance = new Relevance(request, statistics, allowance);
         searcher = new IndexSearcher(reader);
         searcher.setQueryCache(null);
         searcher.setSimilarity(relevance);
@@ -154,19 +160,11 @@ public final class Matches {
 
     /** The first hits behind an id, in the order of their ids. No write changes that order. */
     public Page behind(byte[] id, int count) throws IOException {
-        allowance.take(reader.maxDoc() / Byte.SIZE);
-        FixedBitSet found = new FixedBitSet(matchesAll ? 0 : reader.maxDoc());
-        long total = matchesAll
-                ? reader.numDocs()
-                : scan(query, segment -> batch -> {
-                    for (int i = 0; i < batch.size(); i++) {
-                        found.set(segment.docBase + batch.docs()[i]);
-                    }
-                });
+        Marked all = marked == null ? mark() : marked;
+        marked = all;
         TreeSet<Hit> first = new TreeSet<>(Comparator.comparing(Hit::id, Arrays::compareUnsigned));
-        if (total > reader.maxDoc() / SPARSE_SHARE) {
-            first.addAll(hitsOf(
-                    documentsBehind(new BytesRef(id), count, matchesAll ? MultiBits.getLiveDocs(reader) : found)));
+        if (all.total > reader.maxDoc() / SPARSE_SHARE) {
+            first.addAll(hitsOf(documentsBehind(new BytesRef(id), count, all.documents)));
         } else {
             forEach(hit -> {
                 if (Arrays.compareUnsigned(hit.id(), id) > 0 && first.add(hit)) {
@@ -175,7 +173,26 @@ public final class Matches {
                 }
             });
         }
-        return new Page(total, List.copyOf(first));
+        return new Page(all.total, List.copyOf(first));
+    }
+
+    /** Gives back what a page of {@link #behind} has taken of the allowance. */
+    public void release(Page page) {
+        allowance.take(-page.hits.stream().mapToLong(BestHits::heapBytes).sum());
+    }
+
+    private Marked mark() throws IOException {
+        if (matchesAll) {
+            return new Marked(reader.numDocs(), MultiBits.getLiveDocs(reader));
+        }
+        allowance.take(reader.maxDoc() / Byte.SIZE);
+        FixedBitSet found = new FixedBitSet(reader.maxDoc());
+        long total = scan(query, segment -> batch -> {
+            for (int i = 0; i < batch.size(); i++) {
+                found.set(segment.docBase + batch.docs()[i]);
+            }
+        });
+        return new Marked(total, found);
     }
 
     private List<Neighbor> documentsBehind(BytesRef start, int count, @Nullable Bits accepted) throws IOException {

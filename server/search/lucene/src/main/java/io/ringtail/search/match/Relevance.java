@@ -6,6 +6,7 @@ import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.index.LiveCounts;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.Scoring;
+import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,17 +31,19 @@ import org.jspecify.annotations.Nullable;
  * documents of each term. Immutable.
  */
 public final class Relevance extends Similarity {
+    private static final int TERM_HEAP_BYTES = 128;
+
     private final Scoring scoring;
     private final boolean countsRepeats;
     private final Map<String, LiveCounts.FieldSize> sizes = new HashMap<>();
     private final Map<Term, Long> documents = new HashMap<>();
 
     /** @param statistics the sums of {@link #count}; none if the scores are not used */
-    Relevance(MatchRequest request, List<Long> statistics) {
+    Relevance(MatchRequest request, List<Long> statistics, Allowance allowance) {
         scoring = request.query().scoring();
         countsRepeats = !request.definition().settings().idleOptions().contains("NOFREQS");
         Iterator<Long> numbers = statistics.iterator();
-        for (Term term : statistics.isEmpty() ? Set.<Term>of() : termsOf(request)) {
+        for (Term term : statistics.isEmpty() ? Set.<Term>of() : termsOf(request, allowance)) {
             sizes.computeIfAbsent(term.field(), _ -> new LiveCounts.FieldSize(next(numbers), next(numbers)));
             documents.put(term, next(numbers));
         }
@@ -64,7 +67,7 @@ public final class Relevance extends Similarity {
         LiveCounts counts = snapshot.liveCounts(slots);
         List<Long> statistics = new ArrayList<>();
         Set<String> fields = new HashSet<>();
-        for (Term term : termsOf(request)) {
+        for (Term term : termsOf(request, allowance)) {
             allowance.checkTime();
             if (fields.add(term.field())) {
                 LiveCounts.FieldSize size = counts.sizeOf(term.field());
@@ -75,14 +78,19 @@ public final class Relevance extends Similarity {
         return statistics;
     }
 
-    private static Set<Term> termsOf(MatchRequest request) {
+    private static Set<Term> termsOf(MatchRequest request, Allowance allowance) {
         Set<Term> terms = new LinkedHashSet<>();
         int clauseCount = 0;
         for (Criterion leaf : request.query().criterion().leaves(false)) {
             // The translator refuses a query with more clauses.
             if (leaf instanceof Criterion.Word word && clauseCount <= QueryTranslator.CLAUSES_MAX) {
                 clauseCount += word.fields().size();
-                word.fields().forEach(field -> terms.addAll(QueryTranslator.forms(word, field)));
+                allowance.checkTime();
+                for (SchemaField field : word.fields()) {
+                    for (Term form : QueryTranslator.forms(word, field)) {
+                        allowance.take(terms.add(form) ? TERM_HEAP_BYTES + form.bytes().length : 0);
+                    }
+                }
             }
         }
         return terms;

@@ -1,6 +1,7 @@
 package io.ringtail.search.query;
 
 import io.ringtail.search.error.SearchException;
+import io.ringtail.search.schema.IndexSettings;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.Language;
 import io.ringtail.search.text.LowerCase;
@@ -14,10 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Parses what a query asks of text fields: words, phrases, affixes, wildcards and fuzzy words. Confined to the thread
  * that parses.
  */
-record WordParser(QueryText text, QueryOptions options) {
+record WordParser(QueryText text, QueryOptions options, Language splitting) {
     private static final int FUZZY_DISTANCE_MAX = 3;
     private static final int FUZZY_BYTES_MAX = 256;
     private static final int PHRASE_WORDS_MAX = 4096;
+
+    WordParser(QueryText text, QueryOptions options) {
+        this(text, options, options.language());
+    }
 
     /** Whether a word comes next that has no wildcard and no quotes. */
     boolean isAtPlainWord() {
@@ -34,6 +39,27 @@ record WordParser(QueryText text, QueryOptions options) {
     /** Null for a stop word, which the query is to be read without. */
     @Nullable
     Criterion parse(List<SchemaField> fields) {
+        int start = text.offset();
+        Criterion found = parseOnce(fields);
+        if (found == null
+                || splitting == Language.CHINESE
+                || options.definition().identifier(IndexSettings.SpecialField.LANGUAGE_FIELD) == null) {
+            return found;
+        }
+        // Keys that name Chinese as their language have single ideographs, whatever the language of the query is.
+        text.seek(start);
+        Criterion split = new WordParser(text, options, Language.CHINESE).parseOnce(fields);
+        return split != null && split.leaves(false).stream().anyMatch(WordParser::hasIdeograph)
+                ? new Criterion.Or(List.of(found, split))
+                : found;
+    }
+
+    private static boolean hasIdeograph(Criterion leaf) {
+        return leaf instanceof Criterion.Word word
+                && new String(word.word(), StandardCharsets.UTF_8).codePoints().anyMatch(Character::isIdeographic);
+    }
+
+    private @Nullable Criterion parseOnce(List<SchemaField> fields) {
         if (text.peek() == '"' || text.peek() == '\'') {
             return phrase(fields);
         }
@@ -77,7 +103,7 @@ record WordParser(QueryText text, QueryOptions options) {
 
     /** Whether a term falls apart into ideographs. Such a phrase matches within any text, and needs no stars. */
     private boolean isChinese(byte[] word) {
-        return options.language() == Language.CHINESE
+        return splitting == Language.CHINESE
                 && new String(word, StandardCharsets.UTF_8)
                         .codePoints()
                         .anyMatch(each ->
@@ -124,7 +150,7 @@ record WordParser(QueryText text, QueryOptions options) {
             return empty(fields);
         }
         if (options.isFirstDialect()
-                && new WordSplitter(quoted, options.language()).next() instanceof byte[] first
+                && new WordSplitter(quoted, splitting).next() instanceof byte[] first
                 && options.stopWords().contains(first)) {
             // Redis refuses this, and Redis OM tells its users about stop words when it sees the error.
             throw text.syntaxErrorAt(start);
@@ -134,7 +160,7 @@ record WordParser(QueryText text, QueryOptions options) {
 
     private @Nullable Criterion sequence(List<SchemaField> fields, byte[] phrase) {
         List<Criterion> words = new ArrayList<>();
-        WordSplitter splitter = new WordSplitter(phrase, options.language());
+        WordSplitter splitter = new WordSplitter(phrase, splitting);
         for (byte[] word = splitter.next(); word != null; word = splitter.next()) {
             if (!options.stopWords().contains(word)) {
                 words.add(new Criterion.Word(fields, word, null));

@@ -112,6 +112,19 @@ class SameAnswersTest {
         }
     }
 
+    @Test
+    void aBatchThatKeepsFewRowsGoesOverSeveralPagesOfMatches() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCHEMA n NUMERIC SORTABLE")) {
+            for (int i = 0; i < 35_000; i++) {
+                cluster.hash("k" + i, "n " + i);
+            }
+
+            assertThat(export(cluster, "`@n:[100 inf]` FILTER @n%100==0"))
+                    .hasSize(349)
+                    .doesNotHaveDuplicates();
+        }
+    }
+
     /** Some keys are written again between the batches. */
     private List<Integer> export(SampleCluster cluster, String request) throws IOException {
         Inquiry inquiry = cluster.parse("AGGREGATE", SampleCluster.words(request + " WITHCURSOR COUNT 7"));

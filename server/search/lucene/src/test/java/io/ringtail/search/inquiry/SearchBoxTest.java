@@ -6,6 +6,7 @@ import io.ringtail.search.index.IndexHome;
 import io.ringtail.search.schema.IndexDefinition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Excerpts, Chinese, spelling, scorers and the explanation of queries. */
@@ -43,6 +44,26 @@ class SearchBoxTest {
                             cluster.run("SEARCH 大学 HIGHLIGHT").getBytes(StandardCharsets.ISO_8859_1),
                             StandardCharsets.UTF_8))
                     .contains("北京<b>大学</b>，学习");
+        }
+    }
+
+    @Test
+    void aKeyThatNamesChineseIsFoundByAQueryInAnyLanguage() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("LANGUAGE_FIELD language SCHEMA a TEXT")) {
+            cluster.hash("named", "language chinese a `你好 世界`");
+            cluster.hash("plain", "a `你好 世界`");
+
+            cluster.expectKeys("", "你好 -> named plain\n你好* -> named plain\n好你 -> none");
+        }
+    }
+
+    @Test
+    void aNegationNeedsTheFirstOfItsFields() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCHEMA a TEXT b TEXT c TAG")) {
+            assertThat(Stream.of("@c:{x}", "-x", "`x -@b:x`", "`-(x|@c:{x})`")
+                            .map(query -> cluster.parse("SEARCH", SampleCluster.words(query))
+                                    .fieldsNegated()))
+                    .containsExactly(0, 1, 2, 3);
         }
     }
 

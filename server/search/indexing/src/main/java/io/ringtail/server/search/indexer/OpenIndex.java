@@ -37,11 +37,19 @@ public final class OpenIndex {
     private static final String CLEANED = "cleaned";
     private static final String OUTDATED = "outdated";
     private static final String FIELDS = "fields";
+    private static final String COLUMNS = "columns";
     private static final int EXPIRED_AT_ONCE_MAX = 256;
     private static final int IDLE_SECONDS_MIN = 2;
 
     /** A key that stays unreadable for so long is left out until it changes again, so that it holds up no search. */
     private static final long UNREADABLE_MILLIS_MAX = 10_000;
+
+    /**
+     * How many fields at the start of the schema are in some documents.
+     *
+     * @param columns those whose columns can stand for the values of the keys
+     */
+    public record CompleteFields(int searchable, int columns) {}
 
     private final SearchIndex index;
     private final LocalIndex local;
@@ -59,8 +67,11 @@ public final class OpenIndex {
      */
     private volatile BitSet outdated;
 
-    /** So many fields at the start of the schema are in those documents too. */
-    private final int earlierFields;
+    /** What those documents have. */
+    private final CompleteFields earlierFields;
+
+    /** Whether they lack only fields that were added during this run. */
+    private volatile boolean isNewlyAltered;
 
     /** How often all partitions have become unscanned. */
     private volatile int rescans;
@@ -111,7 +122,10 @@ public final class OpenIndex {
         all.set(0, node.ring().topology().partitions());
         outdated =
                 local.wasOutdated() ? all : BitSet.valueOf(HexFormat.of().parseHex(notes.getOrDefault(OUTDATED, "")));
-        earlierFields = Integer.parseInt(notes.getOrDefault(FIELDS, "0"));
+        // Layout 1 has neither note.
+        earlierFields = new CompleteFields(
+                notes.get(FIELDS) instanceof String count ? Integer.parseInt(count) : fieldCount(),
+                Integer.parseInt(notes.getOrDefault(COLUMNS, "0")));
     }
 
     public SearchIndex index() {
@@ -142,11 +156,17 @@ public final class OpenIndex {
         return left;
     }
 
-    /** So many fields at the start of the schema are in all documents of some partitions. */
-    public int completeFields(BitSet partitions) {
-        return outdated.intersects(partitions)
-                ? earlierFields
-                : index.definition().fields().size();
+    public CompleteFields completeFields(BitSet partitions) {
+        return outdated.intersects(partitions) ? earlierFields : new CompleteFields(fieldCount(), fieldCount());
+    }
+
+    private int fieldCount() {
+        return index.definition().fields().size();
+    }
+
+    /** Only then may it answer for fields that some documents lack. After a restart, clients may have seen it finished. */
+    public boolean isNewlyAltered() {
+        return isNewlyAltered;
     }
 
     /** A search reads this before it asks what is unscanned. Its answer counts only if the number stays the same. */
@@ -216,7 +236,9 @@ public final class OpenIndex {
     }
 
     /** Takes over from the same index before it was altered. */
-    void succeed(OpenIndex earlier) {
+    void succeed(OpenIndex earlier, boolean isAlteredInThisRun) {
+        isNewlyAltered =
+                isAlteredInThisRun && (earlier.isNewlyAltered || earlierFields.searchable == earlier.fieldCount());
         isInFirstScan = earlier.isInFirstScan;
         unreadable.putAll(earlier.unreadable);
     }
@@ -352,7 +374,9 @@ public final class OpenIndex {
                 OUTDATED,
                 HexFormat.of().formatHex(outdated.toByteArray()),
                 FIELDS,
-                Integer.toString(completeFields(stored)),
+                Integer.toString(completeFields(stored).searchable),
+                COLUMNS,
+                Integer.toString(completeFields(stored).columns),
                 NODE,
                 Long.toString(node.selfId()),
                 FLOOR,

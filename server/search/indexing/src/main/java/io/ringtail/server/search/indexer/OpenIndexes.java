@@ -123,7 +123,7 @@ public final class OpenIndexes {
                 && index.id() > newestOpened;
         OpenIndex opened = new OpenIndex(index, home().open(index.fileName(), index.definition()), node, isNew);
         if (earlier != null) {
-            opened.succeed(earlier);
+            opened.succeed(earlier, index.entry().definedMillis() >= startMillis);
         }
         newestOpened = Math.max(newestOpened, index.id());
         open.put(index.id(), opened);

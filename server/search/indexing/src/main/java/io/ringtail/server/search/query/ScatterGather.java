@@ -103,6 +103,11 @@ final class ScatterGather {
             reply.completeExceptionally(request.unknownIndex());
             return;
         }
+        if (batch != null && !index.entry().words().equals(named.words())) {
+            // A new field can change the types of the rows, and with them their order.
+            fail("ERR the index was altered after the cursor was opened");
+            return;
+        }
         IndexPlacement placement =
                 searches.placements.of(node.ring(), index.definition().prefixes());
         String refusal = node.refusal();

@@ -42,7 +42,7 @@ public record SharesHere(
             int rescans,
             long partialKeyCount,
             double indexedShare,
-            int completeFields,
+            OpenIndex.CompleteFields completeFields,
             Consumer<Outcome> told) {}
 
     /** @param told on any thread. An answer is told on a query thread */
@@ -134,7 +134,8 @@ public record SharesHere(
     private Outcome search(Indexer ready, Work work, ChangePage.@Nullable End end) {
         Share share = work.share;
         Inquiry inquiry = work.parsed.inquiry();
-        if (inquiry.fieldsNeeded() > work.completeFields && !share.mayBeUnfinished()) {
+        boolean mayLackKeys = share.mayBeUnfinished() && work.index.isNewlyAltered();
+        if ((mayLackKeys ? inquiry.fieldsNegated() : inquiry.fieldsNeeded()) > work.completeFields.searchable()) {
             return share.refused(Reason.BUILDING, "new fields are being indexed");
         }
         Share.Round round = share.round();
@@ -148,7 +149,7 @@ public record SharesHere(
                     new Contents(reader, work.index, end),
                     allowance,
                     work.indexedShare,
-                    work.completeFields,
+                    work.completeFields.columns(),
                     round == null ? List.of() : round.statistics(),
                     round == null ? null : round.batchStart());
             List<Long> statistics =
