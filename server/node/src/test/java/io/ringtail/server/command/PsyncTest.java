@@ -129,7 +129,7 @@ class PsyncTest {
         await(client, "INFO replication", "state=online");
         assertThat(client.ask("INFO replication")).doesNotContain("behind=0");
 
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 10; i++) {
             replica.send("REPLCONF ACK " + replica.stream.length());
             await(client, "INFO replication", "behind=0");
             client.ask("SET k" + i + " 1");

@@ -236,4 +236,34 @@ class FollowerElementsTest {
             assertThat(ours.ask(switchOver + " LEFTOUT 1 DOWN 1")).isEqualTo("OK");
         }
     }
+
+    @Test
+    void aFailedSwitchOverLeavesAnEarlierPauseAndBlockedClientsHoldUpNone() throws Exception {
+        try (LocalCluster three = start(3);
+                RealRedis redis = RealRedis.start(directory)) {
+            RespSocket ours = clients.open(three.port(0));
+            RespSocket other = clients.open(three.port(1));
+            RespSocket theirs = clients.open(redis.port(), "REPLICAOF 127.0.0.1 " + three.port(0));
+            String switchOver = "RT.SWITCHOVER 127.0.0.1:" + redis.port() + " TIMEOUT 20000";
+            clients.open(three.port(1)).send("BLPOP idle 0");
+            clients.open(three.port(1)).send("BLPOP woken 0");
+            await(other, "INFO clients", "blocked_clients:2");
+            other.ask("CLIENT PAUSE 600000 WRITE");
+            ours.ask("RPUSH woken job");
+            await(ours, "INFO replication", "behind=0");
+
+            assertThat(ours.ask(switchOver)).isEqualTo("OK");
+            three.stop(2);
+            assertThat(ours.ask(switchOver)).startsWith("-NOREPLICAS");
+
+            clients.open(three.port(0)).send("DEL woken");
+            await(ours, "INFO clients", "blocked_clients:1");
+            assertThat(ours.ask("LLEN woken"))
+                    .isEqualTo(theirs.ask("LLEN woken"))
+                    .endsWith("1");
+            // A node that stops would wait for the paused clients.
+            ours.ask("CLIENT UNPAUSE");
+            other.ask("CLIENT UNPAUSE");
+        }
+    }
 }

@@ -21,6 +21,11 @@ public final class Pause {
         kind = everything || (under && kind == Kind.EVERYTHING) ? Kind.EVERYTHING : Kind.WRITES;
     }
 
+    /** Lets a pause end at a time at the latest. */
+    public synchronized void shorten(long untilMillis) {
+        endMillis = Math.min(endMillis, untilMillis);
+    }
+
     public synchronized void end() {
         kind = Kind.NOTHING;
     }

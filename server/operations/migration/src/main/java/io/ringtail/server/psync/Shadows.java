@@ -44,8 +44,11 @@ final class Shadows implements Closeable {
         optionalNanos = parts.nanoTime() - OPTIONAL_BURST * TICK_NANOS;
     }
 
+    /** An import gets whole keys: it must be able to repeat a command, and its destination expires keys by itself. */
     boolean suit(String type) {
-        return Shadow.TYPES.contains(type) && parts.node().allSpeak(ProtocolVersion.ELEMENT_RANGES);
+        return Shadow.TYPES.contains(type)
+                && !target.isRingtail()
+                && parts.node().allSpeak(ProtocolVersion.ELEMENT_RANGES);
     }
 
     /** Whether a key is to be sent by its elements. */

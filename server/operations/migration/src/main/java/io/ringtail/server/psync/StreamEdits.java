@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -41,6 +42,9 @@ final class StreamEdits extends ElementEdits {
     private boolean isFirstPass = true;
     private long version;
 
+    /** The version at the first step of this pass. */
+    private OptionalLong passVersion = OptionalLong.empty();
+
     /** Whether this pass has removed a group or a consumer, and with it elements that the shadow still has. */
     private boolean hasRemovedOwner;
 
@@ -65,6 +69,7 @@ final class StreamEdits extends ElementEdits {
     boolean beginStep(long current) {
         boolean isSound = !hasRemovedOwner || current == version;
         version = current;
+        passVersion = OptionalLong.of(passVersion.orElse(current));
         return isSound;
     }
 
@@ -74,6 +79,7 @@ final class StreamEdits extends ElementEdits {
         formerOrphanHash = orphanHash;
         orphanHash = 0;
         isFirstPass = false;
+        passVersion = OptionalLong.empty();
         hasRemovedOwner = false;
         return isWhole;
     }
@@ -220,6 +226,9 @@ final class StreamEdits extends ElementEdits {
             return Outcome.PUT_OFF;
         } else if (isFirstPass) {
             emit("XADD", key, id, "", "");
+        } else if (lastId.isBefore(id) && passVersion.orElse(version) != version) {
+            // The entry was added during this pass. That change brings another pass, so this one may end.
+            return Outcome.PUT_OFF;
         } else if (!shadow.hasPrefix(
                 new EntryBytes().addByte(ENTRY).add(name.rest).copy(), range)) {
             // The entry may just have been added, or its consumer may be about to acknowledge it.

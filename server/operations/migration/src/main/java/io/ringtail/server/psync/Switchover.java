@@ -35,6 +35,7 @@ final class Switchover {
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int QUESTION_BYTES = 1 + Integer.BYTES + Long.BYTES;
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /** Messages carry the ordinal. */
@@ -42,8 +43,13 @@ final class Switchover {
         PAUSE,
         DRAIN,
         HOLD,
-        RESUME
+        RESUME,
+        /** Takes back the pause of one attempt, and leaves any earlier pause in force. */
+        UNDO
     }
+
+    /** @param formerEndMillis of the pause that the attempt has found, or 0 */
+    private record Paused(long attempt, long formerEndMillis) {}
 
     /** @param downMax so many members may fail to answer */
     record Options(int timeoutMillis, int holdMillis, int leftOutMax, int downMax) {
@@ -68,6 +74,11 @@ final class Switchover {
     /** The clients that have not been seen at rest since the pause began. */
     private final Set<Long> busyIds = ConcurrentHashMap.newKeySet();
 
+    /** Tells this node's latest attempt from all others. */
+    private volatile long ownAttempt;
+
+    private volatile Paused paused = new Paused(0, Long.MAX_VALUE);
+
     Switchover(FollowerRun.Parts parts, Survey survey) {
         this.parts = parts;
         this.survey = survey;
@@ -76,6 +87,7 @@ final class Switchover {
 
     CompletableFuture<byte[]> begin(Options options, FollowerRun run) {
         return start(() -> {
+            ownAttempt = parts.node().selfId() + parts.nanoTime();
             FollowerLink link = run.link();
             awaitFollower(
                     run,
@@ -85,7 +97,7 @@ final class Switchover {
                 pauseAndAwait(run, options);
                 require(link.isOpen(), "ERR the follower has lost its link");
             } catch (RuntimeException e) {
-                boolean ignored = tell(Order.RESUME, 0, Integer.MAX_VALUE);
+                boolean ignored = tell(Order.UNDO, 0, Integer.MAX_VALUE);
                 throw e;
             }
         });
@@ -150,12 +162,13 @@ final class Switchover {
 
     /** Returns whether all members that answer have carried out the order. */
     private boolean tell(Order order, int millis, int downMax) {
-        byte[] question = ByteBuffer.allocate(1 + Integer.BYTES)
+        byte[] question = ByteBuffer.allocate(QUESTION_BYTES)
                 .put((byte) order.ordinal())
                 .putInt(millis)
+                .putLong(ownAttempt)
                 .array();
         CompletableFuture<Map<Long, byte[]>> asked = survey.ask(Survey.Subject.SWITCHOVER, question);
-        boolean isDone = obey(order, millis);
+        boolean isDone = obey(order, millis, ownAttempt);
         Map<Long, byte[]> answers = asked.join();
         List<String> silent = parts.node().ring().topology().members().stream()
                 .filter(member -> member.id() != parts.node().selfId() && !answers.containsKey(member.id()))
@@ -168,38 +181,38 @@ final class Switchover {
     }
 
     private byte[] answer(byte[] question) {
-        boolean isKnown =
-                question.length == 1 + Integer.BYTES && Byte.toUnsignedInt(question[0]) < Order.values().length;
-        return new byte[] {
-            (byte)
-                    (isKnown
-                                    && obey(
-                                            Order.values()[question[0]],
-                                            ByteBuffer.wrap(question).getInt(1))
-                            ? 1
-                            : 0)
-        };
+        ByteBuffer in = ByteBuffer.wrap(question);
+        boolean isDone = question.length == QUESTION_BYTES
+                && Byte.toUnsignedInt(question[0]) < Order.values().length
+                && obey(Order.values()[in.get()], in.getInt(), in.getLong());
+        return new byte[] {(byte) (isDone ? 1 : 0)};
     }
 
-    private boolean obey(Order order, int millis) {
+    private boolean obey(Order order, int millis, long attempt) {
         Services services = parts.services();
         long nowMillis = System.currentTimeMillis();
+        long endMillis = services.pause().holds(true) ? services.pause().endMillis() : 0;
         return switch (order) {
             case PAUSE -> {
+                paused = new Paused(attempt, endMillis);
                 services.pause().begin(false, nowMillis + millis, nowMillis);
                 services.sessions().all().forEach(session -> busyIds.add(session.id()));
                 yield drain();
             }
             case DRAIN -> drain();
             case HOLD -> {
-                long endMillis = services.pause().holds(true) ? services.pause().endMillis() : 0;
                 if (endMillis != 0) {
                     services.pause().begin(false, nowMillis + millis, nowMillis);
                 }
                 yield System.currentTimeMillis() < endMillis && busyIds.isEmpty();
             }
-            case RESUME -> {
-                services.pause().end();
+            case RESUME, UNDO -> {
+                Paused last = paused;
+                if (order == Order.RESUME) {
+                    services.pause().end();
+                } else if (last.attempt == attempt) {
+                    services.pause().shorten(last.formerEndMillis);
+                }
                 services.sessions()
                         .all()
                         .forEach(session -> session.connection().resume());

@@ -26,6 +26,9 @@ public interface Delegates {
         /** Ends the wait without a reply, unless something has just been taken. The connection is going to end. */
         void dismiss();
 
+        /** Whether it can take nothing before it has passed the check for a pause. */
+        boolean isAtRest();
+
         /** The client is gone. */
         void leave();
     }

@@ -2,7 +2,6 @@ package io.ringtail.server.job.pipeline;
 
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.job.Job;
-import io.ringtail.server.job.JobState.Blocked;
 import io.ringtail.server.job.JobState.Wait;
 
 /** Tells when {@code CLIENT PAUSE} has taken hold of a pipeline. Stateless; called on the pipeline's event loop. */
@@ -13,7 +12,7 @@ public final class PauseDrain {
     /** Whether no job can write before it has passed the check for a pause. */
     public static boolean isAtRest(Pipeline pipeline) {
         Job head = pipeline.head();
-        return (head == null || pipeline.isFree() || waits(head))
+        return (head == null || pipeline.isFree() || pipeline.isBlockedAtRest() || waits(head))
                 && pipeline.lanes.isEmpty()
                 && !pipeline.acknowledgesWrites()
                 && pipeline.holdsNothing();
@@ -22,7 +21,6 @@ public final class PauseDrain {
     /** The last case is that of the switch-over itself. */
     private static boolean waits(Job job) {
         return job.state() == Wait.POSTPONED
-                || job.state() instanceof Blocked
                 || (job.state() == Wait.CALLBACK && job.has(CommandFlag.AWAITS) && job.has(CommandFlag.NO_MULTI));
     }
 }

@@ -348,6 +348,10 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         }
     }
 
+    boolean isBlockedAtRest() {
+        return blocked != null && blocked.isAtRest();
+    }
+
     /** See {@link Delegates.Blocked#dismiss}. */
     public void dismiss() {
         if (blocked != null) {

@@ -12,6 +12,7 @@ import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.Origin;
 import io.ringtail.server.job.pipeline.Delegates;
 import io.ringtail.server.job.pipeline.JobBatch;
@@ -83,6 +84,7 @@ final class BlockedJob implements Delegates.Blocked {
     private @Nullable Future<?> timer;
     private boolean isRunning = true;
     private long lastRunNanos;
+    private @Nullable Job lastWrite;
 
     /** It takes no more offers. */
     private boolean isOver;
@@ -387,6 +389,7 @@ final class BlockedJob implements Delegates.Blocked {
 
     private Job job(Origin origin, Request command) {
         Job job = context.internalClients.job(origin, caller, command);
+        lastWrite = job.has(WRITE) ? job : lastWrite;
         job.cancelIf(() -> isOver || (lastWord != null && !places.isEmpty()));
         return job;
     }
@@ -417,6 +420,13 @@ final class BlockedJob implements Delegates.Blocked {
     public void dismiss() {
         lastWord = lastWord == null ? new byte[0] : lastWord;
         goOn();
+    }
+
+    @Override
+    public boolean isAtRest() {
+        return !isRunning
+                || !taking.command().has(WRITE)
+                || (lastWrite != null && lastWrite.state() == JobState.Wait.POSTPONED);
     }
 
     /** Leaves all lines: it has something, or the client is gone. */
