@@ -8,7 +8,6 @@ import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.transport.Calls;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,18 +45,9 @@ final class Delegation {
         int lackingOf(List<Long> replicas);
     }
 
-    /** What the delegations of one loop learn. */
-    static final class Experience {
-        /** By data center, a recent long round trip. */
-        private final Map<Integer, Long> usualMillis = new HashMap<>();
-
-        /** Delegates change only when one has failed, so that proposals keep their order. */
-        private int failures;
-    }
-
     private final Proposal proposal;
     private final ShardLoop at;
-    private final Experience experience;
+    private final DelegateExperience experience;
     private final Round round;
 
     /** By data center, the replicas that wait for their delegate to be sent the proposal. */
@@ -121,7 +111,7 @@ final class Delegation {
     /** The part of one data center. */
     private final class Errand {
         private final int datacenter;
-        private final int failuresBefore = experience.failures;
+        private final int failuresBefore = experience.failures();
         private final long sentNanos = at.loop.nanoTime();
 
         /** The delegate is the first. A replica leaves the list when it has answered or is bypassed. */
@@ -151,10 +141,10 @@ final class Delegation {
             }
             awaited.forEach(
                     id -> proposal.batch.trace(id, "propose", id == delegateId ? "as delegate" : "by delegate"));
-            long usualMillis = experience.usualMillis.getOrDefault(datacenter, timeoutMillis);
+            long usualMillis = experience.usualMillis(datacenter, timeoutMillis);
             at.later(Math.min(timeoutMillis / 2, 2 * usualMillis + SLACK_MILLIS) + forSizeMillis, () -> {
                 if (awaited.contains(delegateId)) {
-                    experience.failures = Math.max(experience.failures, failuresBefore + 1);
+                    experience.failed(failuresBefore);
                 }
                 List.copyOf(awaited).forEach(this::bypass);
             });
@@ -199,7 +189,7 @@ final class Delegation {
             public void replied(long delegateId, MessageType type, MessageReader in) {
                 Verdict verdict = Verdict.read(memberId, in, at.node.ringView);
                 long millis = TimeUnit.NANOSECONDS.toMillis(at.loop.nanoTime() - sentNanos);
-                experience.usualMillis.merge(datacenter, millis, (usual, last) -> Math.max(last, usual * 7 / 8));
+                experience.answered(datacenter, millis);
                 ended(verdict, in);
             }
 

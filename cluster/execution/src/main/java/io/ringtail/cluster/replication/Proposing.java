@@ -23,7 +23,7 @@ final class Proposing {
     final LongPredicate isDown;
     final Abridging abridging = new Abridging();
     final Forgetting forgetting = new Forgetting();
-    final Delegation.Experience delegates = new Delegation.Experience();
+    final DelegateExperience delegates = new DelegateExperience();
 
     /** A scratch object, which no step keeps. */
     final MessageWriter answer = new MessageWriter();

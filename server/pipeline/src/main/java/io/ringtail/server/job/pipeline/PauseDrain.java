@@ -12,7 +12,10 @@ public final class PauseDrain {
     /** Whether no job can write before it has passed the check for a pause. */
     public static boolean isAtRest(Pipeline pipeline) {
         Job head = pipeline.head();
-        return (head == null || pipeline.isFree() || pipeline.isBlockedAtRest() || waits(head))
+        return (head == null
+                        || pipeline.isFree()
+                        || waits(head)
+                        || (pipeline.blocked != null && pipeline.blocked.isAtRest()))
                 && pipeline.lanes.isEmpty()
                 && !pipeline.acknowledgesWrites()
                 && pipeline.holdsNothing();

@@ -49,7 +49,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
     /** Null before the first job, and when the last one has left. */
     private @Nullable Job head;
 
-    private Delegates.@Nullable Blocked blocked;
+    Delegates.@Nullable Blocked blocked;
     private boolean hasWrittenInTurn;
     private boolean hasWorkerAwaitedLog;
     private boolean looksBehindSoon;
@@ -346,10 +346,6 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         if (blocked != null) {
             blocked.unblock(withError);
         }
-    }
-
-    boolean isBlockedAtRest() {
-        return blocked != null && blocked.isAtRest();
     }
 
     /** See {@link Delegates.Blocked#dismiss}. */
