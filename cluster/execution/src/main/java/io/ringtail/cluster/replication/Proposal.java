@@ -284,7 +284,7 @@ final class Proposal {
                 && !mayBeCommitted
                 && delegated.isEmpty()
                 && node.hasDelegates()) {
-            Retraction.begin(this, () -> giveUp(refusal));
+            Retraction.begin(at, id, holders, () -> giveUp(refusal));
         } else {
             giveUp(refusal);
         }

@@ -9,6 +9,7 @@ import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.engine.record.WriteKind;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -23,16 +24,15 @@ public final class Retraction {
     private Retraction() {}
 
     /** Removes the members that have dropped the proposal from its holders, and then runs a step. */
-    static void begin(Proposal proposal, Runnable then) {
-        ShardLoop at = proposal.shared.at;
+    static void begin(ShardLoop at, long proposalId, List<Long> holders, Runnable then) {
         WriteGroup answers = new WriteGroup();
         answers.began();
         answers.whenDone(() -> at.later(0, then));
-        MessageWriter request = Calls.begin(at.message, MessageType.RETRACT).writeLong(proposal.id);
-        for (Long member : new TreeSet<>(proposal.holders)) {
+        MessageWriter request = Calls.begin(at.message, MessageType.RETRACT).writeLong(proposalId);
+        for (Long member : new TreeSet<>(holders)) {
             Consumer<MessageReader> replied = in -> {
                 if (Verdict.read(member, in, at.node.ringView) == Verdict.ACCEPTED) {
-                    proposal.holders.removeIf(member::equals);
+                    holders.removeIf(member::equals);
                 }
                 answers.ended();
             };

@@ -6,8 +6,6 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
-import io.ringtail.cluster.quorum.QuorumException;
-import io.ringtail.cluster.quorum.ReadListener;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replication.Proposer;
@@ -21,7 +19,6 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -30,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +104,7 @@ public final class Submission {
             // Writes that went past the leader may have later versions. A read moves this node's clock above them.
             List<BlindWrite> all = List.copyOf(gathered);
             Set<BlindWrite> unread = new HashSet<>(all);
-            read(at, level, all, true, (write, _) -> unread.remove(write), () -> {
+            WrittenKeys.read(at, level, all, true, (write, _) -> unread.remove(write), () -> {
                 Part failed = new Part(0);
                 failed.failure = new Failure.Refused("too few replicas have answered");
                 all.stream().filter(unread::contains).forEach(failed::end);
@@ -264,7 +260,7 @@ public final class Submission {
                 at.later(RETRY_MILLIS, this::retry);
                 return;
             }
-            read(at, level, unknown, false, this::judge, () -> {
+            WrittenKeys.read(at, level, unknown, false, this::judge, () -> {
                 if (writes.stream().anyMatch(write -> write.state == BlindWrite.State.DONE)) {
                     client.carriedBy(leaderId, copies);
                 }
@@ -305,39 +301,5 @@ public final class Submission {
                 case UNKNOWN -> group.failed(write.replyIndex, ifUnknown);
             }
         }
-    }
-
-    /** Reads the keys of writes at their level. A write whose key cannot be read keeps its state. */
-    static void read(
-            ShardLoop at,
-            @Nullable ConsistencyLevel level,
-            List<BlindWrite> writes,
-            boolean versionsOnly,
-            BiConsumer<BlindWrite, Record> found,
-            Runnable then) {
-        WriteGroup reads = new WriteGroup();
-        reads.began();
-        reads.whenDone(() -> at.later(0, then));
-        for (BlindWrite write : writes) {
-            Key key = write.key(new Key());
-            ReadListener listener = (record, failure) -> {
-                if (failure == null) {
-                    found.accept(write, record);
-                }
-                reads.ended();
-            };
-            reads.began();
-            try {
-                ConsistencyLevel asked = at.node.shards().level(key, level, true);
-                if (versionsOnly) {
-                    at.quorums.readVersions(key, asked, at.loop.nanoTime(), listener);
-                } else {
-                    at.quorums.read(key, asked, listener);
-                }
-            } catch (QuorumException | UncheckedIOException e) {
-                reads.ended();
-            }
-        }
-        reads.ended();
     }
 }

@@ -145,7 +145,7 @@ public final class SubmittedWrites {
             goOn(false);
             return;
         }
-        Submission.read(at, level, List.copyOf(unread), true, (write, _) -> unread.remove(write), () -> {
+        WrittenKeys.read(at, level, List.copyOf(unread), true, (write, _) -> unread.remove(write), () -> {
             if (unread.isEmpty()) {
                 goOn(false);
             } else {
