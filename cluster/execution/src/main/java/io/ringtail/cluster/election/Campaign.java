@@ -306,7 +306,9 @@ public final class Campaign {
     /** A claim proves that its term is established. */
     private void learn(Shards shards, Collection<Status> statuses) {
         boolean[] isNews = {false};
-        forEachClaim(shards, statuses, (shard, claim) -> isNews[0] |= log.establish(shard, claim.term()));
+        forEachClaim(shards, statuses, (shard, claim) -> {
+            isNews[0] |= !shards.mayChangeBy(claim.epoch()) && log.establish(shard, claim.term());
+        });
         if (isNews[0]) {
             log.termsChanged();
         }

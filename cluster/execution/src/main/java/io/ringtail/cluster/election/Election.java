@@ -63,7 +63,9 @@ final class Election {
     void begin(Collection<Shard> wanted) {
         poll(Step.PROBE, wanted, missed -> {
             term = Math.max(Shards.firstTerm(shards.ring.epoch()), at.node.sawTerm(0) + 1);
-            poll(Step.PROMISE, missed.won, this::promised);
+            // If keys have got other shards meanwhile, the term may be one of theirs.
+            boolean isOvertaken = at.node.shards().lastFormerTerm != shards.lastFormerTerm;
+            poll(Step.PROMISE, isOvertaken ? List.of() : missed.won, this::promised);
         });
     }
 

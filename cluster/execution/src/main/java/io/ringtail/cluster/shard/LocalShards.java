@@ -307,7 +307,9 @@ public final class LocalShards implements Shards.Keeper {
 
     /** Ends this node's term of a shard, unless that is above one. */
     public void renew(@Nullable Shard shard, long throughTerm) {
-        sawTerm(throughTerm);
+        if (!shards().mayChangeBy(Shards.epochOf(throughTerm))) {
+            sawTerm(throughTerm);
+        }
         long term = shard == null ? 0 : shard.term();
         if (shard != null && term <= throughTerm) {
             endTerm(shard, term);

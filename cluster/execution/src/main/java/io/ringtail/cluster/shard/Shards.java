@@ -135,6 +135,18 @@ public final class Shards {
         return epoch << Integer.SIZE;
     }
 
+    /**
+     * Whether keys may get other shards between this ring and an epoch. A node must not learn the terms of such an epoch
+     * early: it would stand above them with the former shards, and its entries would pass the {@link #lastFormerTerm}.
+     */
+    public boolean mayChangeBy(long epoch) {
+        return epoch > ring.epoch() && ring.topology().usesDatacenters() && !node.has(Flaw.RESHARDING_UNFENCED);
+    }
+
+    static long epochOf(long term) {
+        return term >>> Integer.SIZE;
+    }
+
     private Seat seat(
             Shard shard, ReplicaSet set, List<Integer> leaders, boolean hasHome, Map<Council, Council> known) {
         List<Long> ids = leaders.stream().map(member -> ring.topology().members().get(member).id()).toList();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.shard.LocalShards;
+import io.ringtail.cluster.shard.Shards;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,30 @@ class HomesTest {
     void aNewShardFinishesTheEntriesOfItsFormerShard() {
         assertThat(countAfterLeaderDiesAtMerge()).isEqualTo("2");
         assertThat(countAfterLeaderDiesAtMerge(Flaw.RESHARDING_UNFENCED)).isEqualTo("1");
+    }
+
+    @Test
+    void aNodeLearnsNoTermOfShardsThatItDoesNotKnowYet() {
+        assertThat(hasTermAheadOfItsEpoch()).isFalse();
+        assertThat(hasTermAheadOfItsEpoch(Flaw.RESHARDING_UNFENCED)).isTrue();
+    }
+
+    private static boolean hasTermAheadOfItsEpoch(Flaw... flaws) {
+        try (DistantCluster cluster = new DistantCluster("dc1:2,dc2:1", "dc1", flaws)) {
+            LocalShards lagging = cluster.members.node(2).leadership().local;
+            long epoch = lagging.shards().ring.epoch();
+            cluster.world
+                    .network()
+                    .lose((from, to, type) -> (from.index() == 2 || to.index() == 2)
+                            && type >= MessageType.GOSSIP.code()
+                            && type <= MessageType.DECIDED_REPLY.code());
+
+            cluster.steps.setHome("other:", List.of("dc1", "dc2"));
+            cluster.members.pass(1_500);
+
+            assertThat(lagging.shards().ring.epoch()).isEqualTo(epoch);
+            return lagging.sawTerm(0) >= Shards.firstTerm(epoch + 1);
+        }
     }
 
     /** A majority has accepted the first increment, and only its leader has stored and shown it. */
