@@ -33,7 +33,7 @@ class SearchRunsTest {
     @CsvSource({
         "SEARCH_WITHOUT_CATCHING_UP, 3, SearchesAreFresh, 1",
         "POSITION_WITHOUT_REPAIR, 3, SearchesAreFresh, 4",
-        "INDEX_AHEAD_OF_LOG, 1, IndexEqualsStore, 81"
+        "INDEX_AHEAD_OF_LOG, 1, IndexEqualsStore, 10"
     })
     void aFlawOfSearchIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SeedRange.assertFindsInStrictRun(

@@ -64,6 +64,8 @@ class NewerDifferentialTest {
                 RespSocket last = new RespSocket(cluster(nodeCount).port(nodeCount - 1))) {
             RandomCommands commands = new RandomCommands(random, templates(server));
             first.ask("FLUSHALL");
+            // Where a trim with ACKED ends depends on the reference's batches, and Ringtail's have no bound in bytes.
+            reference.ask(List.of("CONFIG", "SET", "stream-node-max-bytes", "0"));
             for (String protocol : List.of("2", "3")) {
                 reference.ask(List.of("HELLO", protocol));
                 first.ask("HELLO " + protocol);
