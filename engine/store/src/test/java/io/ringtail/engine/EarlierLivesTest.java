@@ -145,12 +145,12 @@ final class EarlierLivesTest {
     }
 
     @Test
-    void theFloorOfAPrunedContextBringsNoReplacedSumBack() {
+    void aPrunedContextBringsNoReplacedSumBack() {
         Record counter = set(counted(), 2, B, "10").increment(at(3), A, 1, true);
 
         assertThat(shown(new Record().merge(counter).hideAllThrough(counter.minHlc() - 1, B)))
                 .isEqualTo("16");
-        assertThat(shown(counter.hideAllSuperseded(B))).isEqualTo("11");
+        assertThat(shown(counter.pruneForGood(0))).isEqualTo("11");
     }
 
     @Test

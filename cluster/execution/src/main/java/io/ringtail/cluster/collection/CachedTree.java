@@ -333,7 +333,7 @@ final class CachedTree extends DeferredChange {
         abandoned.forEach(pages::free);
         change.begin(type).put(NO_NAME, 0, 0, root.array(), 0, root.size(), 0, isThere);
         header.changeElements(tree.hlc(), actor, change, seen.of(header), !isThere, data.nowMillis());
-        sink.write(key, header, true);
+        sink.write(key, header, overlay.contexts.prune(header, overlay.commit()));
         pages.endSave(tree.hlc());
         kept.written();
     }

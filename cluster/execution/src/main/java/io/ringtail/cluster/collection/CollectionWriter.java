@@ -220,8 +220,7 @@ public final class CollectionWriter {
                 CausalWrites.maybeBury(overlay, elementKey, seenOfElement, element);
             }
             changeElement(hlc, changes, i);
-            boolean isCrowded = element.isCausal() && element.causal().actorCount() > Record.MAX_ACTORS;
-            write(elementKey, isCrowded ? element.prune(Record.MAX_ACTORS) : element, isWhole && !isCrowded);
+            write(elementKey, element, isWhole);
         }
         if (counts) {
             overlay.write(key, header, true);

@@ -80,7 +80,13 @@ public final class Execution implements AutoCloseable {
         storeSource = new StoreSource(node.store, reader, section, node.collections.knownMembers(), node.census());
         storeCommit = new StoreCommit(node.store, store, reader, section);
         overlay = new Overlay(
-                section, reader.residents(), node.store.spills(), node.bulkOptions(), storeSource, storeCommit);
+                section,
+                reader.residents(),
+                node.store.spills(),
+                node.bulkOptions(),
+                node.contexts,
+                storeSource,
+                storeCommit);
         context =
                 new RunContext(node.store, store, peers, node.clock, node.keepsSiblings, reader, storeCommit, overlay);
         readCheck = new ReadCheck(node, context);

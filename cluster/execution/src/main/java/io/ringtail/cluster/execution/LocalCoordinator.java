@@ -8,6 +8,7 @@ import io.ringtail.cluster.replica.NodeClock;
 import io.ringtail.cluster.scan.KeyspaceCensus;
 import io.ringtail.cluster.view.BulkOptions;
 import io.ringtail.cluster.view.Claims;
+import io.ringtail.cluster.view.ContextBound;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.SectionLock;
 import io.ringtail.cluster.view.SiblingWriter;
@@ -38,7 +39,8 @@ public final class LocalCoordinator {
     final Predicate<Key> keepsSiblings;
     private final Set<Flaw> flaws;
     final Claims claims;
-    private final SiblingWriter.Counters siblingCounters = new SiblingWriter.Counters();
+    private final LongAdder refusedSiblings = new LongAdder();
+    final ContextBound contexts = new ContextBound();
     final NodeCollections collections;
     private final List<DataView> views = new CopyOnWriteArrayList<>();
     private final LongAdder closedHits = new LongAdder();
@@ -123,17 +125,17 @@ public final class LocalCoordinator {
     }
 
     SiblingWriter siblingWriter() {
-        return new SiblingWriter(clock, store.actor(), keepsSiblings, siblingCounters, flaws);
+        return new SiblingWriter(clock, store.actor(), keepsSiblings, refusedSiblings, flaws);
     }
 
     /** Writes that would have left a key with more siblings than it may have, as of about now. */
     public long siblingsRefused() {
-        return siblingCounters.refused.sum();
+        return refusedSiblings.sum();
     }
 
     /** Writes that have shortened a context which named more actors than it may, as of about now. */
     public long contextsPruned() {
-        return siblingCounters.pruned.sum();
+        return contexts.prunedCount();
     }
 
     public KeyspaceCensus census() {

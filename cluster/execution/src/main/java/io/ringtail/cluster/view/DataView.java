@@ -313,8 +313,7 @@ public final class DataView {
         } else {
             readState(key);
         }
-        elements.expire(
-                key, read, () -> siblings.stage(overlay, key, siblings.expire(nowMillis(), expireAtMillis, isAlone())));
+        elements.expire(key, read, () -> siblings.stage(overlay, key, siblings.expire(nowMillis(), expireAtMillis)));
     }
 
     /**

@@ -29,6 +29,7 @@ public final class Overlay implements RecordSink {
     private static final long GUARDED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     public final BulkWrites bulk;
+    public final ContextBound contexts;
     public final FollowedPointer followed = new FollowedPointer();
 
     private final Changes own = new Changes();
@@ -54,9 +55,11 @@ public final class Overlay implements RecordSink {
             ResidentSession residents,
             Spills spills,
             BulkOptions bulkOptions,
+            ContextBound contexts,
             Source source,
             Commit commit) {
         this.bulk = new BulkWrites(this, this::mayGoToBackground, section, residents, spills, bulkOptions);
+        this.contexts = contexts;
         this.section = section;
         this.residents = residents;
         this.inPlace = new InPlaceChanges(residents);
@@ -241,11 +244,12 @@ public final class Overlay implements RecordSink {
     public void write(Key key, Record record, boolean isWhole) {
         guardWrite(key);
         saveDeferred(key);
+        boolean staysWhole = contexts.prune(record, commit) && isWhole;
         if (commitsAtOnce()) {
             pin();
-            commit.write(key, record, isWhole);
+            commit.write(key, record, staysWhole);
         } else {
-            staging.write(key, record, isWhole);
+            staging.write(key, record, staysWhole);
             checkRoom();
         }
     }

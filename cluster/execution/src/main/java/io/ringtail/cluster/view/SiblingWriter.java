@@ -20,30 +20,23 @@ import org.jspecify.annotations.Nullable;
  * The caller is in the exclusive section. Confined to its thread.
  */
 public final class SiblingWriter {
-    /** What has been done about bounds, for INFO; safe for concurrent use. */
-    public static final class Counters {
-        public final LongAdder refused = new LongAdder();
-        public final LongAdder pruned = new LongAdder();
-    }
-
     private static final Context NONE = new Context();
 
     private final NodeClock clock;
     private final long actor;
     private final Predicate<Key> keepsSiblings;
-    private final Counters counters;
+    private final LongAdder refusedCount;
     private final Set<Flaw> flaws;
     private final Record state = new Record();
     private final Context read = new Context();
     private boolean sawAll;
-    private boolean pruned;
 
     public SiblingWriter(
-            NodeClock clock, long actor, Predicate<Key> keepsSiblings, Counters counters, Set<Flaw> flaws) {
+            NodeClock clock, long actor, Predicate<Key> keepsSiblings, LongAdder refusedCount, Set<Flaw> flaws) {
         this.clock = clock;
         this.actor = actor;
         this.keepsSiblings = keepsSiblings;
-        this.counters = counters;
+        this.refusedCount = refusedCount;
         this.flaws = flaws;
     }
 
@@ -69,32 +62,9 @@ public final class SiblingWriter {
         sawAll = commit.maybeBury(key, state) || held == null;
     }
 
-    /** Whether a write would leave too many actors in the context of the state. */
-    private boolean overflows() {
-        int count = state.isCausal() ? state.causal().actorCount() : 0;
-        return count > Record.MAX_ACTORS
-                || (count == Record.MAX_ACTORS
-                        && state.causal().context().vector().indexOf(actor) < 0);
-    }
-
-    /** Whether a causal state is one string, without siblings or counts. */
-    private boolean isSoleValue() {
-        return state.causal().siblingCount() == 1 && !state.isCollection() && !state.hasCounts();
-    }
-
     /** Writes what was made last. */
     void stage(Overlay overlay, Key key, Record made) {
-        boolean isPrunedAlone = pruned && overlay.isAlone();
-        if (isPrunedAlone && made.isCausal() && !made.isCollection()) {
-            // The merge with the stored record would bring the pruned actors back, but a floor takes their place for
-            // good. It hides no write, because no other node can hold an older one.
-            made.hideAllSuperseded(actor);
-        }
-        overlay.write(key, made, !pruned && (!overlay.staysStaged() || !overlay.isAlone()));
-        if (isPrunedAlone) {
-            // The store keeps what was pruned above the floor, and the next state has to be made of that.
-            overlay.commitEarly();
-        }
+        overlay.write(key, made, !overlay.staysStaged() || !overlay.isAlone());
     }
 
     /**
@@ -120,10 +90,8 @@ public final class SiblingWriter {
     Record delete(long nowMillis, @Nullable Context seen, boolean isAlone) {
         Context by = seen == null ? read() : seen;
         long hlc = tick(nowMillis, state, by);
-        if (isAlone && seen == null && overflows()) {
-            // No other node holds a concurrent write, so a plain tombstone can stand for all actors.
-            counters.pruned.increment();
-            pruned = true;
+        if (isAlone && seen == null && state.isCausal() && state.causal().actorCount() >= Record.MAX_ACTORS) {
+            // No other node holds a concurrent write, so a plain tombstone stands for all actors, also those of counts.
             return state.setTombstone(hlc, actor);
         }
         return checked(state.addTombstone(hlc, actor, by));
@@ -134,12 +102,7 @@ public final class SiblingWriter {
         return sawAll ? null : read;
     }
 
-    Record expire(long nowMillis, long expireAtMillis, boolean isAlone) {
-        if (isAlone && overflows() && isSoleValue()) {
-            // No floor can replace the actors of earlier expiries while the value is older than they are.
-            byte[] value = state.value();
-            return write(nowMillis, null, value, 0, value.length, expireAtMillis);
-        }
+    Record expire(long nowMillis, long expireAtMillis) {
         return checked(state.expire(tick(nowMillis, state, null), actor, expireAtMillis, nowMillis));
     }
 
@@ -176,19 +139,11 @@ public final class SiblingWriter {
     }
 
     private Record checked(Record made) {
-        pruned = false;
-        if (made.isCausal()) {
-            if (made.causal().siblingCount() > Record.MAX_SIBLINGS) {
-                counters.refused.increment();
-                throw new QuorumException("ERR the key has " + Record.MAX_SIBLINGS
-                        + " siblings, which is the most: read them with RT.GET, and write one value with the"
-                        + " context that it gives");
-            }
-            if (made.causal().actorCount() > Record.MAX_ACTORS) {
-                counters.pruned.increment();
-                pruned = true;
-                made.prune(Record.MAX_ACTORS);
-            }
+        if (made.isCausal() && made.causal().siblingCount() > Record.MAX_SIBLINGS) {
+            refusedCount.increment();
+            throw new QuorumException("ERR the key has " + Record.MAX_SIBLINGS
+                    + " siblings, which is the most: read them with RT.GET, and write one value with the"
+                    + " context that it gives");
         }
         return made;
     }

@@ -165,6 +165,28 @@ class LocalSiblingsTest {
         close();
     }
 
+    @Test
+    void anOldSiblingKeepsNoOtherActorsFromBeingPruned() throws IOException {
+        open();
+        write(() -> others.merge(key(0), new Record().addSibling(1, 999, null, new byte[] {'1'}, 0, 1, 0)));
+        Record rival = new Record();
+        for (int actor = 0; actor < Record.MAX_ACTORS + 6; actor++) {
+            rival.addSibling(2 + actor, 1_000 + actor, null, new byte[] {'2'}, 0, 1, 0);
+            write(() -> others.merge(key(0), rival));
+            if (actor == 0) {
+                store.flush();
+            }
+        }
+        write(() -> act(4, 0));
+        store.flush();
+        seen[0] = new Record();
+        look(0, "after the write");
+
+        assertThat(record.causal().actorCount()).isEqualTo(Record.MAX_ACTORS);
+        assertThat(siblings(0)).isEqualTo(3);
+        close();
+    }
+
     private int siblings(int number) {
         return seen[number].isCausal() ? seen[number].causal().siblingCount() : 0;
     }

@@ -641,6 +641,7 @@ public final class Causal {
                 sibling.expiries.dropThrough(expiryHlc, expiryActor);
             }
         }
+        ActorPruning.dropSummarized(this);
     }
 
     // ---- writing over it
@@ -868,6 +869,7 @@ public final class Causal {
             }
         }
         truncate(kept);
+        ActorPruning.dropSummarized(this);
     }
 
     /**
@@ -981,7 +983,9 @@ public final class Causal {
             }
         }
         context.vector.raise(actor, hlc);
-        if (!isPacked()) {
+        if (isPacked()) {
+            ActorPruning.dropSummarized(this);
+        } else {
             reduce();
         }
     }
@@ -1066,6 +1070,7 @@ public final class Causal {
             }
         }
         truncate(kept);
+        ActorPruning.dropSummarized(this);
     }
 
     /**
@@ -1089,46 +1094,7 @@ public final class Causal {
             }
         }
         truncate(kept);
-    }
-
-    /**
-     * Leaves no more than {@code maxActors} in the vector, if that can be: those go whose time is the oldest, but none
-     * of whom there is something in the record. What a dropped one had superseded may come back from somebody who still
-     * has it; nothing is lost.
-     */
-    void prune(int maxActors) {
-        VersionVector vector = context.vector;
-        while (vector.size() > maxActors) {
-            int oldest = -1;
-            for (int i = 0; i < vector.size(); i++) {
-                boolean older = oldest < 0 || vector.compare(i, vector.hlc(oldest), vector.actor(oldest)) < 0;
-                if (older && !isNeeded(vector.actor(i))) {
-                    oldest = i;
-                }
-            }
-            if (oldest < 0) {
-                return;
-            }
-            vector.remove(oldest);
-        }
-    }
-
-    private boolean isNeeded(long actor) {
-        if (context.counts.indexOf(actor) >= 0) {
-            return true;
-        }
-        for (int i = 0; i < count; i++) {
-            Sibling sibling = siblings[i];
-            if ((sibling.actor == actor && !context.isFloor(sibling.hlc, actor)) || sibling.superseded.indexOf(actor) >= 0) {
-                return true;
-            }
-            for (int entry = 0; entry < sibling.expiries.size(); entry++) {
-                if (sibling.expiries.actor(entry) == actor) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        ActorPruning.dropSummarized(this);
     }
 
     /** Turns every sibling into a tombstone of its dot; when it ended stays. */

@@ -30,6 +30,9 @@ public final class Context {
     /** The actor of the floor with which a key begins a new life. No node has it. */
     static final long HORIZON_ACTOR = -3;
 
+    /** In a vector, it says that the writes of all actors are known up to its time. Unlike a floor it hides none. */
+    static final long ANY_ACTOR = -4;
+
     /** Knows nothing. */
     public Context clear() {
         hasFloor = false;
@@ -115,7 +118,7 @@ public final class Context {
 
     /** Whether the event is known. */
     public boolean knows(long hlc, long actor) {
-        return isThroughFloor(hlc, actor) || vector.covers(hlc, actor);
+        return isThroughFloor(hlc, actor) || vector.covers(hlc, actor) || vector.covers(hlc, ANY_ACTOR);
     }
 
     boolean isThroughFloor(long hlc, long actor) {

@@ -207,29 +207,29 @@ public final class Record extends CollectionRecord {
     }
 
     /**
-     * Gives a causal record a floor below all that it needs. A counter also needs the sums that it has gone on from.
-     */
-    public Record hideAllSuperseded(long floorActor) {
-        long oldest = minHlc();
-        for (int i = 0; i < causal().siblingCount(); i++) {
-            ActorCounts superseded = causal().sibling(i).superseded;
-            for (int j = 0; j < superseded.size(); j++) {
-                oldest = Math.min(oldest, superseded.hlc(j));
-            }
-        }
-        return hideAllThrough(oldest - 1, floorActor);
-    }
-
-    /**
      * Shortens the context of a causal record to {@code maxActors} if it can, the oldest actors first. What those
      * actors had superseded may come back from a replica that still has it. Nothing is lost.
      */
     public Record prune(int maxActors) {
         if (causal) {
-            causalState().prune(maxActors);
+            ActorPruning.forget(causalState(), maxActors);
             return settle();
         }
         return this;
+    }
+
+    /**
+     * The same for good, for a causal record that has seen all earlier writes of its key, as on a single node. Neither
+     * the actors nor what was superseded come back in a merge.
+     */
+    public Record pruneForGood(int maxActors) {
+        ActorPruning.summarize(causalState(), maxActors);
+        return settle();
+    }
+
+    /** Whether its context names more than {@link #MAX_ACTORS}. */
+    public boolean isCrowded() {
+        return causal && state().actorCount() > MAX_ACTORS;
     }
 
     /**
