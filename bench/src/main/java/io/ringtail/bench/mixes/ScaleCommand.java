@@ -31,6 +31,12 @@ public final class ScaleCommand extends Subcommand {
     /** Every link is pinged in that time. */
     private static final int IDLE_SECONDS = 30;
 
+    /**
+     * A node's clients fall into step and out of it again, which changes its messages by a fifth for seconds. Among
+     * many nodes, a shorter count would show only who has had bad luck.
+     */
+    private static final int MESSAGES_EACH_MIN = 15_000;
+
     @Option(
             names = "--nodes",
             paramLabel = "COUNT",
@@ -142,7 +148,7 @@ public final class ScaleCommand extends Subcommand {
                     SimulatedScale filled = new SimulatedScale(cluster, mix);
                     for (ClientMode mode : clientModes) {
                         for (int pipeline : pipelines) {
-                            Counts each = filled.count(mode, clientsEach, pipeline);
+                            Counts each = filled.count(mode, clientsEach, pipeline, MESSAGES_EACH_MIN);
                             table.row(
                                     mix,
                                     mode.title(),

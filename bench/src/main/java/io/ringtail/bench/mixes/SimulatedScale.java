@@ -62,6 +62,11 @@ final class SimulatedScale {
     }
 
     Counts count(ClientMode mode, int clientsEach, int pipeline) throws IOException {
+        return count(mode, clientsEach, pipeline, 0);
+    }
+
+    /** @param messagesEachMin the load goes on until a node has handled about so many */
+    Counts count(ClientMode mode, int clientsEach, int pipeline, int messagesEachMin) throws IOException {
         Map<Integer, BitSet> slots = mode == ClientMode.CLUSTER ? slotsOf(cluster) : Map.of();
         List<MixClient> clients = IntStream.range(0, cluster.size())
                 .mapToObj(node -> client(mix.operations(), pipeline, draws).onlyIn(slots.get(node)))
@@ -71,8 +76,10 @@ final class SimulatedScale {
                 node -> EncodedCommands.words(clients.get(node).next(pipeline));
         cluster.rest();
         // Nodes learn how long answers take under this load, and keep the collections that it reads.
-        Counts ignored = cluster.load(clientsEach, batches / 2, pipeline, batchFor);
+        Counts warmUp = cluster.load(clientsEach, batches / 2, pipeline, batchFor);
         int counted = mode == ClientMode.CLUSTER || pipeline == 1 ? FEW_MESSAGES_FACTOR * batches : batches;
-        return cluster.load(clientsEach, counted, pipeline, batchFor);
+        // Two nodes handle each message.
+        int enough = (int) (cluster.size() * messagesEachMin / (2 * warmUp.messages() * pipeline));
+        return cluster.load(clientsEach, Math.max(counted, enough), pipeline, batchFor);
     }
 }
