@@ -28,13 +28,20 @@ final class FollowerClients implements StrictWorkload {
     private static final int LIFE_MILLIS = 1_000;
     private static final int NAME_COUNT = 40;
     private static final int CUT_ONE_IN = 100;
-    private static final List<String> KEYS = List.of("p:h", "p:h{1}", "p:l", "p:l{2}", "p:z", "p:z{3}");
+    private static final List<String> KEYS = List.of("p:h", "p:h{1}", "p:l", "p:l{2}", "p:z", "p:z{3}", "p:s", "p:x");
 
     /** By the letter of the type. K is the key, E an element, and N a number. */
     private static final Map<Character, List<String>> CHANGES = Map.of(
-            'h', List.of("HSET K E N E N E N E N", "HSET K E N", "HDEL K E E"),
-            'l', List.of("RPUSH K E E E E", "LPUSH K E E E", "LINSERT K AFTER E E", "LREM K 0 E", "LTRIM K 1 -2"),
-            'z', List.of("ZADD K N E N E N E N E", "ZINCRBY K N E", "ZPOPMIN K"));
+            'h',
+            List.of("HSET K E N E N E N E N", "HSET K E N", "HDEL K E E"),
+            'l',
+            List.of("RPUSH K E E E E", "LPUSH K E E E", "LINSERT K AFTER E E", "LREM K 0 E", "LTRIM K 1 -2"),
+            's',
+            List.of("SADD K E E E E", "SREM K E E"),
+            'x',
+            List.of("XADD K * E E", "XADD K MAXLEN 12 * E E"),
+            'z',
+            List.of("ZADD K N E N E N E N E", "ZINCRBY K N E", "ZPOPMIN K"));
 
     private final SimulatedWorld world;
     private final SimulatedCluster cluster;
@@ -112,19 +119,19 @@ final class FollowerClients implements StrictWorkload {
 
     private void compare(String key) {
         char type = key.charAt(PREFIX.length());
-        String read = type == 'h'
-                ? "HGETALL " + key
-                : type == 'l' ? "LRANGE " + key + " 0 -1" : "ZRANGE " + key + " 0 -1 WITHSCORES";
+        String read = switch (type) {
+            case 'h' -> "HGETALL " + key;
+            case 'l' -> "LRANGE " + key + " 0 -1";
+            case 's' -> "SMEMBERS " + key;
+            case 'x' -> "XRANGE " + key + " - +";
+            default -> "ZRANGE " + key + " 0 -1 WITHSCORES";
+        };
         pacing.insist(() -> new Command(read, _ -> {}), result -> {
-            List<String> words = result.words();
-            List<String> elements = type == 'l'
-                    ? words
-                    : words.stream()
-                            .gather(Gatherers.windowFixed(2))
-                            .map(pair -> String.join(" ", pair))
-                            .sorted()
-                            .toList();
-            if (elements.equals(follower.elements(key))) {
+            Stream<String> elements = result.words().stream()
+                    .gather(Gatherers.windowFixed(type == 'x' ? 3 : type == 'h' || type == 'z' ? 2 : 1))
+                    .map(words -> String.join(" ", words));
+            boolean isOrdered = type == 'l' || type == 'x';
+            if (follower.elements(key).equals((isOrdered ? elements : elements.sorted()).toList())) {
                 unequal.remove(key);
             } else {
                 world.afterMillis(LIFE_MILLIS, () -> compare(key));

@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A replica as Redis is one, for hashes, sorted sets and lists. Confined to the world's thread. */
+/** A replica as Redis is one, for collections. It has no groups of streams. Confined to the world's thread. */
 final class ModelFollower {
 
     private static final Pattern GREETING = Pattern.compile("\\s*\\+(?:CONTINUE|FULLRESYNC (\\w+) 0\\s+\\$(\\d+))\r\n");
@@ -92,7 +92,12 @@ final class ModelFollower {
     private void restore(byte[] key, byte[] payload) {
         byKey.remove(IndexEntry.text(key));
         if (Rebuilding.isCollection(payload)) {
-            Rebuilding.of(key, payload, this::apply);
+            Rebuilding.of(key, payload, command -> {
+                // That would be the groups of a stream.
+                if (!IndexEntry.text(command.getFirst()).equals("RESTORE")) {
+                    apply(command);
+                }
+            });
         }
     }
 
@@ -106,7 +111,7 @@ final class ModelFollower {
         switch (words.getFirst()) {
             case "RESTORE" -> restore(command.get(1), command.get(3));
             case "UNLINK" -> held.clear();
-            case "HDEL", "ZREM" -> rest.forEach(name -> held.removeIf(each -> each.startsWith(name + " ")));
+            case "HDEL", "ZREM", "XDEL" -> rest.forEach(name -> held.removeIf(each -> each.startsWith(name + " ")));
             case "HSET", "ZADD" -> {
                 for (int i = words.getFirst().equals("HSET") ? 0 : 1; i < rest.size(); i += 2) {
                     String name = rest.get(i) + " ";
@@ -115,6 +120,16 @@ final class ModelFollower {
                 }
                 held.sort(null);
             }
+            case "SREM" -> held.removeAll(rest);
+            case "SADD" -> {
+                held.removeAll(rest);
+                held.addAll(rest);
+                held.sort(null);
+            }
+            case "XADD" -> held.add(String.join(" ", rest));
+            case "XTRIM" ->
+                held.subList(0, held.size() - Integer.parseInt(rest.getLast())).clear();
+            case "XSETID" -> {}
             case "RPUSH" -> held.addAll(rest);
             case "LPUSH" -> held.addAll(0, rest.reversed());
             case "LSET" -> held.set(Integer.parseInt(rest.getFirst()), rest.getLast());

@@ -275,6 +275,27 @@ class PsyncTest {
     }
 
     @Test
+    void aWriteThatLandsDuringThePauseBringsAnotherRound() throws IOException {
+        Replica replica = new Replica(1);
+        var _ = replica.copy();
+        client.send("RT.SWITCHOVER 127.0.0.1:1 TIMEOUT 600000");
+        replica.readThrough("GETACK");
+        replica.send("REPLCONF ACK " + replica.stream.length());
+        replica.readThrough("PING");
+        replica.readThrough("GETACK");
+        int beforeWrite = replica.stream.length();
+        var _ = clients.open(cluster.port(0), "CLIENT UNPAUSE", "SET late 1", "CLIENT PAUSE 600000 WRITE");
+        replica.readThrough("late");
+
+        replica.send("REPLCONF ACK " + beforeWrite);
+        replica.readThrough("GETACK");
+
+        assertThat(client.hasInput()).isFalse();
+        replica.send("REPLCONF ACK " + replica.stream.length());
+        assertThat(client.read()).isEqualTo("OK");
+    }
+
+    @Test
     void aLaterFeedIsLeftOutUntilItIsDropped() throws IOException {
         Replica replica = new Replica(1);
         var _ = replica.copy();
@@ -295,5 +316,15 @@ class PsyncTest {
         Replica forChanges = new Replica(1);
         assertThat(forChanges.ask("REPLCONF rdb-filter-only \"\"")).isEqualTo("+OK");
         assertThat(forChanges.copy()).doesNotContain("early");
+    }
+
+    @Test
+    void anImportGetsLargeKeysWhole() throws IOException {
+        Replica replica = new Replica(1);
+        assertThat(replica.ask("REPLCONF capa ringtail")).isEqualTo("+OK");
+        var _ = replica.copy();
+        client.ask("RPUSH queue" + " job".repeat(10_000));
+        replica.readThrough("queue\r\n");
+        assertThat(replica.stream).endsWith("RESTORE\r\n$5\r\nqueue\r\n");
     }
 }

@@ -266,4 +266,31 @@ class FollowerElementsTest {
             other.ask("CLIENT UNPAUSE");
         }
     }
+
+    @Test
+    void aSwitchOverWaitsForAPopThatIsOnItsWayToTheLeader() throws Exception {
+        try (LocalCluster three = start(3);
+                RealRedis redis = RealRedis.start(directory)) {
+            three.awaitLeaders();
+            int leader = three.leaderOf("jobs");
+            RespSocket ours = clients.open(three.port((leader + 1) % 3));
+            RespSocket distant = clients.open(three.port((leader + 2) % 3));
+            RespSocket theirs = clients.open(redis.port(), "REPLICAOF 127.0.0.1 " + ours.port());
+            ours.ask("RPUSH jobs first second");
+            await(ours, "INFO replication", "behind=0");
+            assertThat(distant.ask("DEBUG PEER DELAY " + three.id(leader) + " 700"))
+                    .isEqualTo("OK");
+            // The node takes both commands in one turn.
+            distant.send("PING\r\nBLPOP jobs 0");
+            assertThat(distant.read()).isEqualTo("PONG");
+
+            assertThat(ours.ask("RT.SWITCHOVER 127.0.0.1:" + redis.port() + " TIMEOUT 60000"))
+                    .isEqualTo("OK");
+            theirs.ask("REPLICAOF NO ONE");
+
+            assertThat(distant.read()).contains("first");
+            assertThat(theirs.ask("LLEN jobs")).isEqualTo(":1");
+            ours.ask("RT.SWITCHOVER ABORT");
+        }
+    }
 }

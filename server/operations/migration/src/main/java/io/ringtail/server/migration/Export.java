@@ -76,7 +76,7 @@ public final class Export {
                 for (Reply name : Replies.list(Replies.element(page, 1))) {
                     names.add(Replies.bytes(name));
                 }
-                keys.write(names);
+                keys.write(names, keys.server().exchange(KeyExport.requests(names)));
                 progress.keys = out.keyCount();
                 progress.maybeTell(() -> "database " + database);
             } while (!cursor.equals("0"));

@@ -9,16 +9,12 @@ import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.EntryDump;
 import io.ringtail.server.command.dump.ModuleId;
 import io.ringtail.server.command.dump.OlderPayloads;
-import io.ringtail.server.command.dump.StreamPages;
 import io.ringtail.server.migration.ExportTarget.FieldExpiry;
 import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,24 +46,24 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
         boolean takes(byte[] key, ModuleId id);
     }
 
-    /** A key that meets an error is tried again by itself, when the replies for all others have been read. */
-    public void write(List<byte[]> keys) throws IOException {
+    /** What {@link #write(List, List)} needs the replies to. */
+    public static List<List<byte[]>> requests(List<byte[]> keys) {
         List<List<byte[]>> requests = new ArrayList<>();
         for (byte[] key : keys) {
             requests.add(request("PEXPIRETIME", key));
             requests.add(request("DUMP", key));
         }
-        Iterator<Reply> replies = server.exchange(requests).iterator();
-        List<byte[]> undumped = new ArrayList<>();
-        for (byte[] key : keys) {
-            Reply end = replies.next();
-            Reply dumped = replies.next();
-            if (!(end instanceof Reply.Int millis && writeDumped(key, millis.value(), dumped))) {
-                undumped.add(key);
+        return requests;
+    }
+
+    /** A key that has met an error is read again by itself. */
+    public void write(List<byte[]> keys, List<Reply> replies) throws IOException {
+        for (int i = 0; i < keys.size(); i++) {
+            byte[] key = keys.get(i);
+            if (!(replies.get(2 * i) instanceof Reply.Int end
+                    && writeDumped(key, end.value(), replies.get(2 * i + 1)))) {
+                writeAlone(key);
             }
-        }
-        for (byte[] key : undumped) {
-            writeAlone(key);
         }
     }
 
@@ -95,7 +91,7 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
     }
 
     /** Null if the key is left out. */
-    private byte @Nullable [] forTarget(byte[] key, byte[] dumped) {
+    byte @Nullable [] forTarget(byte[] key, byte[] dumped) {
         byte[] readable = readableByTarget(key, dumped);
         BackLength backLength = target.backLength();
         if (backLength == null && BackLength.mattersFor(readable)) {
@@ -138,7 +134,7 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
         return OlderPayloads.forRedis70(payload);
     }
 
-    private void noteFieldEnds(byte[] key) {
+    void noteFieldEnds(byte[] key) {
         if (target.fieldExpiry() == FieldExpiry.UNREADABLE) {
             omissions.leaveOut(key, "the expiry of its fields, which the target cannot read");
         }
@@ -147,8 +143,10 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
     private void writeAlone(byte[] key) throws IOException {
         long endMillis = Replies.number(Retries.call(server, "PEXPIRETIME", key));
         String type = Replies.text(Retries.call(server, "TYPE", key));
-        if (endMillis == -2 || writeInPages(key, endMillis, type)) {
-            return;
+        try (PagedValue value = new PagedValue(this, key, endMillis)) {
+            if (endMillis == -2 || value.write(type)) {
+                return;
+            }
         }
         // A value that is too large for the server's memory stays so, and must not end the export.
         List<List<byte[]>> dump = List.of(request("DUMP", key));
@@ -162,58 +160,6 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
                     key,
                     "DUMP fails for this " + type
                             + (dumped instanceof Reply.Failure failure ? ": " + failure.text() : ""));
-        }
-    }
-
-    /** Returns false for a type that cannot be read in pages. */
-    private boolean writeInPages(byte[] key, long endMillis, String type) throws IOException {
-        if (type.equals("stream")) {
-            return writeStream(key, endMillis);
-        }
-        int typeWithEnds = switch (target.fieldExpiry()) {
-            case OF_REDIS, UNREADABLE -> DumpPayload.HASH_WITH_ENDS;
-            case OF_VALKEY -> DumpPayload.HASH_OF_VALKEY;
-            case DROPPED -> DumpPayload.HASH;
-        };
-        try (PagedValue value = new PagedValue(server, key, directory)) {
-            boolean isRead = value.read(type, typeWithEnds);
-            if (value.hasEnds() && target.fieldExpiry() == FieldExpiry.UNREADABLE) {
-                noteFieldEnds(key);
-                isRead = value.read(type, DumpPayload.HASH);
-            }
-            if (!value.isEmpty()) {
-                sink.value(key, endMillis, value.type(), value.size(), value::writeTo);
-            }
-            return isRead;
-        }
-    }
-
-    /** Returns false if the server is too old for pages, or if the stream has been deleted meanwhile. */
-    private boolean writeStream(byte[] key, long endMillis) throws IOException {
-        try (FileChannel nodes = Spool.temporaryFile(directory)) {
-            StreamPages pages = new StreamPages();
-            byte[] cursor = {};
-            int type;
-            do {
-                Reply page = Retries.askAll(server, List.of(request("RT.STREAMPAGE", key, cursor)))
-                        .getFirst();
-                if (!(page instanceof Reply.Array)) {
-                    return false;
-                }
-                byte[] payload = forTarget(key, Replies.bytes(Replies.element(page, 1)));
-                if (payload == null) {
-                    return true;
-                }
-                pages.add(payload, Channels.newOutputStream(nodes));
-                type = payload[0];
-                cursor = Replies.bytes(Replies.element(page, 0));
-            } while (cursor.length > 0);
-            sink.value(key, endMillis, type, nodes.size() + pages.head().length + pages.tail().length, out -> {
-                out.write(pages.head());
-                Channels.newInputStream(nodes.position(0)).transferTo(out);
-                out.write(pages.tail());
-            });
-            return true;
         }
     }
 }

@@ -6,14 +6,14 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.command.Doubles;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.RdbWriter;
+import io.ringtail.server.command.dump.StreamPages;
 import io.ringtail.server.command.dump.TreeDump;
+import io.ringtail.server.migration.ExportTarget.FieldExpiry;
 import io.ringtail.server.remote.Replies;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,42 +24,70 @@ import java.util.List;
 final class PagedValue implements Closeable {
     private static final int PAGE_ELEMENTS = 256;
 
+    private final KeyExport export;
     private final Answerer server;
     private final byte[] key;
+    private final long endMillis;
     private final FileChannel elements;
     private int type;
     private long count;
     private boolean hasEnds;
 
-    PagedValue(Answerer server, byte[] key, Path directory) throws IOException {
-        this.server = server;
+    PagedValue(KeyExport export, byte[] key, long endMillis) throws IOException {
+        this.export = export;
+        this.server = export.server();
         this.key = key;
-        this.elements = Spool.temporaryFile(directory);
+        this.endMillis = endMillis;
+        this.elements = Spool.temporaryFile(export.directory());
     }
 
-    /**
-     * Returns false for a type that cannot be read in pages.
-     *
-     * @param typeWithEnds the type to write for a hash with fields that expire; that of a plain hash drops the expiry
-     */
-    boolean read(String typeName, int typeWithEnds) throws IOException {
+    /** Gives the value to the sink. Returns false if it cannot be read in pages. */
+    boolean write(String typeName) throws IOException {
         switch (typeName) {
             case "list" -> readList();
             case "set" -> scan("SSCAN", DumpPayload.SET);
             case "zset" -> scan("ZSCAN", TreeDump.SORTED);
-            case "hash" -> {
-                hasEnds = false;
-                if (typeWithEnds != DumpPayload.HASH) {
-                    scan("HSCAN", typeWithEnds);
-                }
-                if (!hasEnds) {
-                    scan("HSCAN", DumpPayload.HASH);
-                }
-            }
+            case "hash" -> readHash(export.target().fieldExpiry());
             default -> {
-                return typeName.equals("none");
+                return typeName.equals("stream") ? writeStream() : typeName.equals("none");
             }
         }
+        if (count > 0) {
+            finish();
+        }
+        return true;
+    }
+
+    private void readHash(FieldExpiry form) throws IOException {
+        if (form != FieldExpiry.DROPPED) {
+            scan("HSCAN", form == FieldExpiry.OF_VALKEY ? DumpPayload.HASH_OF_VALKEY : DumpPayload.HASH_WITH_ENDS);
+        }
+        if (hasEnds) {
+            export.noteFieldEnds(key);
+        }
+        if (!hasEnds || form == FieldExpiry.UNREADABLE) {
+            scan("HSCAN", DumpPayload.HASH);
+        }
+    }
+
+    /** Returns false if the server is too old for pages, or if the stream has been deleted meanwhile. */
+    private boolean writeStream() throws IOException {
+        StreamPages pages = new StreamPages();
+        byte[] cursor = {};
+        do {
+            List<Reply> replies = Retries.askAll(server, List.of(request("RT.STREAMPAGE", key, cursor)));
+            if (!(replies.getFirst() instanceof Reply.Array page)) {
+                return false;
+            }
+            if (!(export.forTarget(key, Replies.bytes(Replies.element(page, 1))) instanceof byte[] payload)) {
+                return true;
+            }
+            count += pages.add(payload, Channels.newOutputStream(elements));
+            type = payload[0];
+            cursor = Replies.bytes(Replies.element(page, 0));
+        } while (cursor.length > 0);
+        Channels.newOutputStream(elements).write(pages.tail());
+        finish();
         return true;
     }
 
@@ -115,37 +143,17 @@ final class PagedValue implements Closeable {
         Channels.newOutputStream(elements).write(out.array(), 0, out.size());
     }
 
-    boolean hasEnds() {
-        return hasEnds;
-    }
-
-    boolean isEmpty() {
-        return count == 0;
-    }
-
-    int type() {
-        return type;
-    }
-
-    /** Of what {@link #writeTo} writes. */
-    long size() throws IOException {
-        return head().size() + elements.size();
-    }
-
-    void writeTo(OutputStream out) throws IOException {
-        RdbWriter head = head();
-        out.write(head.array(), 0, head.size());
-        Channels.newInputStream(elements.position(0)).transferTo(out);
-    }
-
-    private RdbWriter head() {
+    private void finish() throws IOException {
         RdbWriter head = new RdbWriter(0);
         if (type == DumpPayload.HASH_WITH_ENDS) {
             // Ends are counted from this time on, beginning with 1.
             head.millis(1);
         }
         head.length(count);
-        return head;
+        export.sink().value(key, endMillis, type, head.size() + elements.size(), out -> {
+            out.write(head.array(), 0, head.size());
+            Channels.newInputStream(elements.position(0)).transferTo(out);
+        });
     }
 
     @Override

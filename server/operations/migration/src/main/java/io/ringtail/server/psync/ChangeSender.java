@@ -43,10 +43,10 @@ final class ChangeSender {
         readNanos = coveredNanos;
         pingedNanos = parts.nanoTime();
         commands = new RestoreWriter(stream);
-        export = tools.exportTo(commands);
+        export = new StateExport(tools, commands);
         leftOut = tools.leftOut();
         answers = tools.answers();
-        large = new LargeKeys(parts, tools, commands);
+        large = new LargeKeys(tools, commands, parts.node().options().flaws());
     }
 
     void send(List<KeyState> states) throws IOException {

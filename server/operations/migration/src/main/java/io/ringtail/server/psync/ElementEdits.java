@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Makes the commands that change a follower's copy of one collection. Confined to the follower's thread. */
+/** Makes the commands that change a follower's copy of one key. Confined to the follower's thread. */
 abstract class ElementEdits {
 
     /**
@@ -23,6 +23,11 @@ abstract class ElementEdits {
     record Hunk(long rank, List<RangeElement> removed, List<RangeElement> range, int from, int to) {
         List<RangeElement> added() {
             return range.subList(from, to);
+        }
+
+        /** Whether an added element has the key of a removed one. */
+        boolean replaces(RangeElement added) {
+            return Collections.binarySearch(removed, added, BY_KEY) >= 0;
         }
 
         /** The removed elements whose keys are not added again. */
@@ -62,12 +67,8 @@ abstract class ElementEdits {
         return false;
     }
 
-    long heapBytes() {
-        return 0;
-    }
-
     final void emit(Object... words) {
-        commands.add(new ArrayList<>(RemoteServer.request(words)));
+        commands.add(RemoteServer.request(words));
     }
 
     /** For a command that takes any number of elements behind its key. It continues the last command if it can. */

@@ -16,7 +16,6 @@ import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.migration.ExportTarget;
-import io.ringtail.server.migration.KeyExport;
 import io.ringtail.server.migration.Spool;
 import io.ringtail.server.session.Session;
 import java.io.IOException;
@@ -32,7 +31,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,18 +97,7 @@ final class FollowerRun {
     }
 
     /** What the snapshot and the changes of one follower are read with. */
-    record Tools(
-            StateReads reads,
-            OwnAnswers answers,
-            OwnAnswers.Waiter waiter,
-            LeftOut leftOut,
-            Shadows shadows,
-            Function<KeyExport.Sink, StateExport> exports) {
-
-        StateExport exportTo(KeyExport.Sink sink) {
-            return exports.apply(sink);
-        }
-    }
+    record Tools(FollowerSetup setup, ExportTarget target, OwnAnswers answers, LeftOut leftOut, ShadowCache shadows) {}
 
     final String id;
     final Terms terms;
@@ -242,9 +229,11 @@ final class FollowerRun {
     }
 
     private void run(WatchOfAll watch, Semaphore copying) {
-        try (Shadows shadows = new Shadows(parts, terms.target)) {
+        try (ShadowFile file = new ShadowFile(parts.directory())) {
             parts.settings.maybeSave();
-            serve(watch, copying, shadows);
+            OwnAnswers answers = new OwnAnswers(parts.own::runAtQuorum, this::await, parts.threads());
+            ShadowCache shadows = new ShadowCache(file, parts.setup, terms.target, parts.node::allSpeak);
+            serve(watch, copying, new Tools(parts.setup, terms.target, answers, leftOut, shadows));
         } catch (CancellationException e) {
             LOG.info("the follower {} has gone", terms.address);
         } catch (IOException | CommandException e) {
@@ -268,21 +257,14 @@ final class FollowerRun {
         }
     }
 
-    private void serve(WatchOfAll watch, Semaphore copying, Shadows shadows) throws IOException {
-        OwnAnswers answers = new OwnAnswers(parts.own, this::await, parts.threads());
-        Tools tools = new Tools(
-                reads,
-                answers,
-                this::await,
-                leftOut,
-                shadows,
-                sink -> new StateExport(answers, terms.target, parts.directory(), sink, leftOut));
+    private void serve(WatchOfAll watch, Semaphore copying, Tools tools) throws IOException {
         List<Library> libraries = libraries();
         first.beginLineFeeds();
         long watchVersion;
         try (FileChannel file = Spool.temporaryFile(parts.directory())) {
             while (!copying.tryAcquire()) {
-                pause();
+                checkWanted();
+                parts.threads().sleep(LOOK_NANOS);
             }
             try {
                 copyStartNanos = parts.nanoTime();
@@ -311,8 +293,8 @@ final class FollowerRun {
     private long beginReader(WatchOfAll watch) throws IOException {
         long version = await(watch.hold());
         WantedKeys all = new WantedKeys(0, databases() - 1, "", version);
-        ChangeReader made = await(parts.onLoop(
-                () -> CompletableFuture.completedFuture(new ChangeReader(parts.messages, reads, all, null))));
+        ChangeReader made = await(
+                CompletableFuture.supplyAsync(() -> new ChangeReader(parts.messages, reads, all, null), parts.loop()));
         while (!await(parts.onLoop(() -> made.next().thenApply(_ -> made.position() != null)))) {
             checkWanted();
         }
@@ -324,7 +306,7 @@ final class FollowerRun {
         if (terms.mayResume) {
             boolean ignored = first.sendLine("+FULLRESYNC " + id + " 0");
         }
-        long keys = new SnapshotFile(parts, tools, file, terms.extent).write(terms.extent.hasKeys() ? databases() : 0);
+        long keys = new SnapshotFile(parts, tools, reads, terms.extent).write(file, databases());
         leftOut.json.snapshotSent();
         if (!terms.extent.hasChanges()
                 && leftOut.count() > 0
@@ -381,11 +363,6 @@ final class FollowerRun {
             }
             throw new IOException("the members no longer list all keys");
         }
-    }
-
-    private void pause() {
-        checkWanted();
-        parts.threads().sleep(LOOK_NANOS);
     }
 
     private void checkWanted() {

@@ -4,18 +4,22 @@ import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.changes.NameMessages;
+import io.ringtail.server.loop.ThreadHost;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The large keys that have changed, for one follower. They take turns in short steps, between the batches of small
- * keys. A collection is compared with its {@link Shadow}, and any other value is sent whole. A key that goes on
- * changing rests between two passes. Confined to the follower's thread.
+ * keys. A collection is compared with its {@link Shadow}. Any other value is sent whole, and other keys go
+ * on while it is read. A key that goes on changing rests between two passes. Confined to the follower's thread.
  */
 final class LargeKeys {
 
@@ -35,10 +39,13 @@ final class LargeKeys {
     /** A rest ends when the key has not changed for so long. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** For so long a collection is sent whole after commands have failed to build it. */
+    /** For so long a key is sent whole after commands have failed to build it. */
     private static final long WHOLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final class Busy {
+    /** One step waits so long for a dump. */
+    private static final long DUMP_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final class Busy {
         final Key key;
         String type = "";
 
@@ -56,24 +63,31 @@ final class LargeKeys {
         @Nullable
         Shadow shadow;
 
+        @Nullable
+        CompletableFuture<OwnAnswers.Read> dump;
+
         boolean isBuilding;
         long costNanos;
-        long restEndNanos;
-        long wholeEndNanos;
+        long restEndNanos = threads.nanoTime();
+        long wholeEndNanos = restEndNanos;
 
-        Busy(Key key, long nowNanos) {
+        Busy(Key key) {
             this.key = key;
-            restEndNanos = nowNanos;
-            wholeEndNanos = nowNanos;
+        }
+
+        boolean isInPass() {
+            return shadow != null || wholeKeys.contains(this);
         }
 
         boolean isDue(long nowNanos, boolean isUrgent) {
-            return shadow != null
+            return isInPass()
                     || (isChanged
                             && (isUrgent || nowNanos - restEndNanos >= 0 || nowNanos - changedNanos > QUIET_NANOS));
         }
 
-        void dropShadow() {
+        void endPass() {
+            wholeKeys.remove(this);
+            dump = null;
             if (shadow != null) {
                 shadow.free();
                 shadow = null;
@@ -81,21 +95,26 @@ final class LargeKeys {
         }
     }
 
-    private final FollowerRun.Parts parts;
+    private final ThreadHost threads;
+    private final Set<Flaw> flaws;
     private final FollowerRun.Tools tools;
-    private final Shadows shadows;
+    private final ShadowCache shadows;
     private final RestoreWriter commands;
     private final StateExport export;
 
     /** In the order of their turns. */
     private final LinkedHashMap<ByteBuffer, Busy> byKey = new LinkedHashMap<>();
 
-    LargeKeys(FollowerRun.Parts parts, FollowerRun.Tools tools, RestoreWriter commands) {
-        this.parts = parts;
+    /** The keys that wait to be sent whole. Only the first is being read, which bounds the memory. */
+    private final LinkedHashSet<Busy> wholeKeys = new LinkedHashSet<>();
+
+    LargeKeys(FollowerRun.Tools tools, RestoreWriter commands, Set<Flaw> flaws) {
+        this.flaws = flaws;
         this.tools = tools;
         this.commands = commands;
         shadows = tools.shadows();
-        export = tools.exportTo(commands);
+        threads = tools.setup().threads();
+        export = new StateExport(tools, commands);
     }
 
     /** Notes a change. Returns false if the caller has to send the state itself. */
@@ -103,22 +122,21 @@ final class LargeKeys {
         ByteBuffer id = NameMessages.idOf(state.key());
         if (!StateExport.isLarge(state) && (byKey.size() > CROWDED_COUNT || !shadows.admit(state))) {
             if (!byKey.isEmpty() && byKey.remove(id) instanceof Busy former) {
-                former.dropShadow();
+                former.endPass();
             }
             shadows.forget(state.key());
             return false;
         }
-        Busy busy = byKey.computeIfAbsent(id, _ -> new Busy(state.key(), parts.nanoTime()));
+        Busy busy = byKey.computeIfAbsent(id, _ -> new Busy(state.key()));
         busy.type = Objects.requireNonNull(state.type());
         busy.coveredNanos = busy.isChanged ? busy.coveredNanos : coveredNanos;
-        busy.isChanged =
-                busy.shadow == null || !parts.node().options().flaws().contains(Flaw.CHANGE_DURING_PASS_FORGOTTEN);
-        busy.changedNanos = parts.nanoTime();
+        busy.isChanged = busy.shadow == null || !flaws.contains(Flaw.CHANGE_DURING_PASS_FORGOTTEN);
+        busy.changedNanos = threads.nanoTime();
         return true;
     }
 
     void clear(int database) {
-        byKey.values().stream().filter(busy -> busy.key.database() == database).forEach(Busy::dropShadow);
+        byKey.values().stream().filter(busy -> busy.key.database() == database).forEach(Busy::endPass);
         byKey.values().removeIf(busy -> busy.key.database() == database);
         shadows.clear(database);
     }
@@ -127,9 +145,9 @@ final class LargeKeys {
     long coveredNanos(long readNanos) {
         long lagNanos = 0;
         for (Busy busy : byKey.values()) {
-            if (busy.shadow != null || busy.isChanged) {
-                lagNanos = Math.max(
-                        lagNanos, readNanos - (busy.shadow != null ? busy.passCoveredNanos : busy.coveredNanos));
+            if (busy.isInPass() || busy.isChanged) {
+                lagNanos =
+                        Math.max(lagNanos, readNanos - (busy.isInPass() ? busy.passCoveredNanos : busy.coveredNanos));
             }
         }
         return readNanos - lagNanos;
@@ -141,13 +159,13 @@ final class LargeKeys {
      * @param isUrgent ends all rests
      */
     boolean work(long nanos, boolean isUrgent) throws IOException {
-        long startNanos = parts.nanoTime();
+        long startNanos = threads.nanoTime();
         while (true) {
-            long nowNanos = parts.nanoTime();
+            long nowNanos = threads.nanoTime();
             boolean isFull = byKey.size() > COUNT_MAX
                     || byKey.keySet().stream().mapToLong(ByteBuffer::limit).sum() > NAME_BYTES_MAX;
             byKey.values()
-                    .removeIf(busy -> busy.shadow == null
+                    .removeIf(busy -> !busy.isInPass()
                             && !busy.isChanged
                             && (isFull || (nowNanos - busy.restEndNanos >= 0 && nowNanos - busy.wholeEndNanos >= 0)));
             List<Busy> due = byKey.values().stream()
@@ -159,37 +177,50 @@ final class LargeKeys {
             }
             for (Busy busy : due) {
                 byKey.putLast(NameMessages.idOf(busy.key), busy);
-                step(busy);
-                if (!isFull && parts.nanoTime() - startNanos >= nanos) {
+                if (busy.isDue(nowNanos, isUrgent || isFull)) {
+                    step(wholeKeys.contains(busy) ? wholeKeys.getFirst() : busy, isFull);
+                }
+                if (!isFull && threads.nanoTime() - startNanos >= nanos) {
                     return true;
                 }
             }
         }
     }
 
-    private void step(Busy busy) throws IOException {
+    private void step(Busy busy, boolean isFull) throws IOException {
         long readNanos = tools.answers().readNanos();
         tools.answers().select(busy.key.database());
-        if (busy.shadow == null) {
+        if (!busy.isInPass()) {
             busy.isChanged = false;
             busy.passCoveredNanos = busy.coveredNanos;
             busy.costNanos = 0;
             busy.isBuilding = false;
             busy.shadow = shadows.take(busy.key);
         }
-        if (!compare(busy) && !build(busy)) {
-            commands.select(busy.key.database());
-            if (!export.writeCurrent(busy.key)) {
-                commands.command("UNLINK", busy.key.userKey());
-            }
+        if (wholeKeys.contains(busy)) {
+            maybeSendWhole(busy, isFull);
+        } else if (!compare(busy) && !build(busy)) {
+            wholeKeys.add(busy);
         }
         busy.costNanos += tools.answers().readNanos() - readNanos;
-        busy.restEndNanos = parts.nanoTime() + Math.min(REST_NANOS_MAX, REST_FACTOR * busy.costNanos);
+        busy.restEndNanos = threads.nanoTime() + Math.min(REST_NANOS_MAX, REST_FACTOR * busy.costNanos);
+    }
+
+    private void maybeSendWhole(Busy busy, boolean mustWait) throws IOException {
+        CompletableFuture<OwnAnswers.Read> dump = busy.dump == null ? export.beginDump(busy.key) : busy.dump;
+        busy.dump = dump;
+        if (mustWait || threads.await(dump, DUMP_WAIT_NANOS)) {
+            commands.select(busy.key.database());
+            if (!export.write(busy.key, dump)) {
+                commands.command("UNLINK", busy.key.userKey());
+            }
+            busy.endPass();
+        }
     }
 
     /** Begins a new copy. Returns false if the key has to be sent whole. */
     private boolean build(Busy busy) throws IOException {
-        if (shadows.suit(busy.type) && parts.nanoTime() - busy.wholeEndNanos >= 0) {
+        if (shadows.suit(busy.type) && threads.nanoTime() - busy.wholeEndNanos >= 0) {
             busy.shadow = shadows.create(busy.key, busy.type);
             busy.isBuilding = true;
         }
@@ -204,8 +235,8 @@ final class LargeKeys {
         }
         Shadow.Step step = shadows.makeRoom() ? shadow.step(tools.answers()) : Shadow.Step.FAILED;
         if (step == Shadow.Step.FAILED) {
-            busy.dropShadow();
-            busy.wholeEndNanos = parts.nanoTime() + (busy.isBuilding ? WHOLE_NANOS : 0);
+            busy.endPass();
+            busy.wholeEndNanos = threads.nanoTime() + (busy.isBuilding ? WHOLE_NANOS : 0);
             return false;
         }
         commands.transaction(busy.key.database(), shadow.takeCommands());

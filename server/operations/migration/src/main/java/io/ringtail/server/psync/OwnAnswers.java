@@ -2,7 +2,6 @@ package io.ringtail.server.psync;
 
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
-import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.migration.Answerer;
 import io.ringtail.server.remote.RemoteServer;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * Has this node answer the reads of an export. It waits for a quorum for as long as it takes. Confined to one thread.
@@ -29,15 +29,22 @@ final class OwnAnswers implements Answerer {
         <T> T await(CompletableFuture<T> result) throws IOException;
     }
 
-    private final OwnCommands own;
-    private final Waiter waiter;
+    /** The replies to one pipeline, and how long they have taken. */
+    record Read(List<Reply> replies, long nanos) {}
+
+    private final BiFunction<Integer, List<Request>, CompletableFuture<List<Reply>>> node;
+    final Waiter waiter;
     private final ThreadHost threads;
     private int database;
     private long readNanos;
 
-    OwnAnswers(OwnCommands own, Waiter waiter, ThreadHost threads) {
+    /** @param node runs requests in a database */
+    OwnAnswers(
+            BiFunction<Integer, List<Request>, CompletableFuture<List<Reply>>> node,
+            Waiter waiter,
+            ThreadHost threads) {
         this.threads = threads;
-        this.own = own;
+        this.node = node;
         this.waiter = waiter;
     }
 
@@ -52,11 +59,8 @@ final class OwnAnswers implements Answerer {
 
     @Override
     public List<Reply> exchange(List<List<byte[]>> requests) throws IOException {
-        List<Request> all = requests.stream()
-                .map(words -> Request.of(words.toArray(byte[][]::new)))
-                .toList();
         while (true) {
-            List<Reply> replies = all.isEmpty() ? List.of() : run(all);
+            List<Reply> replies = requests.isEmpty() ? List.of() : finish(begin(requests));
             if (replies.stream()
                     .noneMatch(reply -> reply instanceof Reply.Failure of && PASSING.contains(of.prefix()))) {
                 return replies;
@@ -65,11 +69,19 @@ final class OwnAnswers implements Answerer {
         }
     }
 
-    private List<Reply> run(List<Request> all) throws IOException {
+    /** Does not wait, and does not repeat a request. */
+    CompletableFuture<Read> begin(List<List<byte[]>> requests) {
+        List<Request> all = requests.stream()
+                .map(words -> Request.of(words.toArray(byte[][]::new)))
+                .toList();
         long startNanos = threads.nanoTime();
-        CompletableFuture<List<Reply>> replies = own.runAtQuorum(database, all);
-        readNanos += waiter.await(replies.thenApply(_ -> threads.nanoTime())) - startNanos;
-        return replies.join();
+        return node.apply(database, all).thenApply(replies -> new Read(replies, threads.nanoTime() - startNanos));
+    }
+
+    List<Reply> finish(CompletableFuture<Read> begun) throws IOException {
+        Read read = waiter.await(begun);
+        readNanos += read.nanos;
+        return read.replies;
     }
 
     byte[] libraries() throws IOException {

@@ -172,13 +172,10 @@ public final class PsyncCommands {
             }
             FollowerLag.Question question = run.ask(false);
             // Nobody waits for the acknowledgement.
-            var unused = question.offset()
-                    .thenApply(_ -> false)
-                    .completeOnTimeout(false, OFFSET_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
-                    .thenAccept(question.arrival()::complete);
             return question.offset()
                     .copy()
                     .completeOnTimeout(UNKNOWN, OFFSET_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                    .whenComplete((_, _) -> question.arrival().complete(false))
                     .thenApply(offset -> encode(offset, run.leftOutCount(), protocolVersion));
         });
         call.reply().raw(reply, 0, reply.length);

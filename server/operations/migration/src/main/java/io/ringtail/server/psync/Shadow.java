@@ -1,6 +1,5 @@
 package io.ringtail.server.psync;
 
-import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.changes.ElementsCommand.Ending;
 import io.ringtail.server.changes.RangeElement;
@@ -17,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one follower has of one collection: the key and a hash of each element, in ranges. A <i>pass</i> compares all
- * ranges with the cluster in short steps, and makes commands of the differences. This is range-based set
+ * What one follower has of one collection: the key and a hash of each element, in ranges. A <i>pass</i>
+ * compares all ranges with the cluster in short steps, and makes commands of the differences. This is range-based set
  * reconciliation. Confined to the follower's thread; its owner calls {@link #free}.
  *
  * <ol>
@@ -57,7 +56,6 @@ final class Shadow {
     private long rank;
     private long expireAtMillis;
     private long version;
-    private long chargedBytes;
 
     /** Its first commands replace whatever the follower has. */
     Shadow(byte[] key, String type, ShadowFile file, FollowerSetup setup, ExportTarget target) throws IOException {
@@ -69,6 +67,7 @@ final class Shadow {
             case "stream" -> new StreamEdits(key, this);
             default -> new MemberEdits(key, type, target.fieldExpiry() != ExportTarget.FieldExpiry.UNREADABLE);
         };
+        file.charge(HEAP_BYTES + 2L * key.length);
         edits.commands.addFirst(RemoteServer.request("UNLINK", key));
         ranges.add(file.write(NONE, List.of(), false));
         if (edits instanceof StreamEdits) {
@@ -99,12 +98,12 @@ final class Shadow {
 
     void free() {
         dropFrom(0);
-        file.charge(-chargedBytes);
+        file.charge(-HEAP_BYTES - 2L * edits.key.length);
     }
 
     Step step(Answerer server) throws IOException {
-        List<byte[]> request = new ArrayList<>(
-                RemoteServer.request("RT.ELEMENTS", edits.key, ranges.get(index).low()));
+        List<byte[]> request =
+                RemoteServer.request("RT.ELEMENTS", edits.key, ranges.get(index).low());
         for (int i = index, bytes = 0;
                 bytes < RANGE_BYTES && i < Math.min(ranges.size(), index + setup.stepRanges());
                 i++) {
@@ -124,9 +123,6 @@ final class Shadow {
             return Step.FAILED;
         }
         expire(Replies.number(parts.get(1)));
-        file.charge(-chargedBytes);
-        chargedBytes = edits.heapBytes() + HEAP_BYTES + 2L * edits.key.length;
-        file.charge(chargedBytes);
         if (ending != Ending.HEADLESS && index < ranges.size()) {
             return Step.GOES_ON;
         }
@@ -232,15 +228,14 @@ final class Shadow {
         }
     }
 
-    /** Whether a key begins with a prefix: in the range that is being compared, or in one before it. */
-    boolean hasPrefix(byte[] prefix, List<RangeElement> current) throws IOException {
-        byte[] behind = new EntryBytes().add(prefix).behindPrefix().copy();
+    /** Whether a key lies in {@code [from, behind)}: in the range that is being compared, or in one before it. */
+    boolean has(byte[] from, byte[] behind, List<RangeElement> current) throws IOException {
         int at = index;
         while (Arrays.compareUnsigned(ranges.get(at).low(), behind) >= 0) {
             at--;
         }
         List<RangeElement> elements = at == index ? current : file.read(ranges.get(at));
-        return countBefore(elements, prefix) < countBefore(elements, behind);
+        return countBefore(elements, from) < countBefore(elements, behind);
     }
 
     private static int countBefore(List<RangeElement> elements, byte[] key) {

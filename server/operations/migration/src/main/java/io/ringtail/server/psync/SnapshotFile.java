@@ -13,58 +13,37 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /** Writes all keys of the cluster to a temporary RDB file. Made for one follower; confined to its thread. */
-final class SnapshotFile {
+record SnapshotFile(FollowerRun.Parts parts, FollowerRun.Tools tools, StateReads reads, Handshake.Extent extent) {
 
     private static final long FREE_BYTES_WANTED = 1L << 30;
     private static final int FREE_SHARE = 10;
 
-    private final FollowerRun.Parts parts;
-    private final StateReads reads;
-    private final OwnAnswers.Waiter waiter;
-    private final RdbOutput out;
-    private final StateExport export;
-    private final FollowerRun.Tools tools;
-    private final boolean isFollowed;
-    private final FeedKeys feedKeys;
-
-    SnapshotFile(FollowerRun.Parts parts, FollowerRun.Tools tools, FileChannel file, Handshake.Extent extent)
-            throws IOException {
-        this.parts = parts;
-        reads = tools.reads();
-        waiter = tools.waiter();
-        this.tools = tools;
-        isFollowed = extent.hasChanges();
-        out = new RdbOutput(
-                file, extent.hasFunctions() ? tools.answers().libraries() : new byte[DumpPayload.FOOTER_SIZE]);
-        export = tools.exportTo(out);
-        feedKeys = new FeedKeys(parts.node().catalog());
-    }
-
     /** Returns the number of keys. */
-    long write(int databases) throws IOException {
-        for (int database = 0; database < databases; database++) {
+    long write(FileChannel file, int databases) throws IOException {
+        byte[] libraries = extent.hasFunctions() ? tools.answers().libraries() : new byte[DumpPayload.FOOTER_SIZE];
+        RdbOutput out = new RdbOutput(file, libraries);
+        StateExport export = new StateExport(tools, out);
+        for (int database = 0; extent.hasKeys() && database < databases; database++) {
             out.select(database);
             long cursor = 0;
             do {
-                cursor = writePage(database, cursor);
+                cursor = writePage(database, cursor, export);
             } while (cursor != 0);
         }
         out.seal();
         return out.keyCount();
     }
 
-    private long writePage(int database, long cursor) throws IOException {
+    private long writePage(int database, long cursor, StateExport export) throws IOException {
+        OwnAnswers.Waiter waiter = tools.answers().waiter;
         StateReads.Scanned page = waiter.await(parts.onLoop(() -> reads.scan(database, "", cursor)));
-        Queue<ChangedName> unread = new ArrayDeque<>();
-        for (ChangedName name : page.names()) {
-            if (!feedKeys.has(name.key())) {
-                unread.add(name);
-            }
-        }
+        Queue<ChangedName> unread = new ArrayDeque<>(page.names());
+        FeedKeys feedKeys = new FeedKeys(parts.node().catalog());
+        unread.removeIf(name -> feedKeys.has(name.key()));
         while (!unread.isEmpty()) {
             checkDisk();
             for (KeyState state : waiter.await(parts.onLoop(() -> reads.readSome(unread)))) {
-                if (isFollowed) {
+                if (extent.hasChanges()) {
                     tools.shadows().export(state, export, tools.answers());
                 } else {
                     boolean ignored = export.write(state);

@@ -3,15 +3,14 @@ package io.ringtail.server.psync;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.server.changes.RangeElement;
 import io.ringtail.server.collection.StreamId;
+import io.ringtail.server.remote.RemoteServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Changes a stream with its groups, consumers and pending entries. Confined to the follower's thread.
@@ -28,12 +27,13 @@ final class StreamEdits extends ElementEdits {
     private static final byte CONSUMER = 2;
     private static final byte PENDING = 3;
     private static final int LONG_SIZE = 0xFF;
-    private static final int NAME_HEAP_BYTES = 160;
 
     private final Shadow shadow;
 
+    /** The keys that the current hunk has found in the shadow. Each search there reads a file. */
+    private final Set<ByteBuffer> found = new HashSet<>();
+
     // What the follower has:
-    private final Map<ByteBuffer, Set<ByteBuffer>> consumersByGroup = new HashMap<>();
     private long length;
     private long entriesAdded;
     private StreamId lastId = StreamId.ZERO;
@@ -48,7 +48,7 @@ final class StreamEdits extends ElementEdits {
     /** Whether this pass has removed a group or a consumer, and with it elements that the shadow still has. */
     private boolean hasRemovedOwner;
 
-    /** The hash of a pending element without an entry, in this pass and in the one before; 0 if there is none. */
+    /** The hash of an element that lacks its entry, in this pass and in the one before; 0 if there is none. */
     private long orphanHash;
 
     private long formerOrphanHash;
@@ -85,24 +85,15 @@ final class StreamEdits extends ElementEdits {
     }
 
     @Override
-    long heapBytes() {
-        return consumersByGroup.entrySet().stream()
-                .flatMap(group -> Stream.concat(Stream.of(group.getKey()), group.getValue().stream()))
-                .mapToLong(name -> NAME_HEAP_BYTES + name.limit())
-                .sum();
-    }
-
-    @Override
     boolean apply(Hunk hunk) throws IOException {
         List<RangeElement> gone = hunk.gone();
-        int trimmed = hunk.rank() > 0
-                ? 0
-                : (int) gone.stream().filter(each -> each.key()[0] == ENTRY).count();
-        if (trimmed > 0) {
-            length -= trimmed;
+        int entries = (int) gone.stream().filter(each -> each.key()[0] == ENTRY).count();
+        length -= entries;
+        if (entries > 0 && hunk.rank() == 0) {
             emit("XTRIM", key, "MAXLEN", length);
+        } else {
+            gone.subList(0, entries).forEach(entry -> gather("XDEL", StreamId.read(entry.key(), 1)));
         }
-        gone.subList(trimmed, gone.size()).forEach(this::remove);
         for (int i = hunk.from(); i < hunk.to(); i++) {
             RangeElement element = hunk.range().get(i);
             Outcome outcome = switch (element.key()[0]) {
@@ -110,9 +101,9 @@ final class StreamEdits extends ElementEdits {
                     element.key().length == RangeElement.STREAM_SUMMARY_KEY_SIZE
                             ? putSummary(element.value())
                             : putEntry(element);
-                case GROUP -> putGroup(element);
-                case CONSUMER -> putConsumer(OfGroup.of(element));
-                case PENDING -> putPending(element, hunk.range());
+                case GROUP -> putGroup(element, hunk);
+                case CONSUMER -> putConsumer(OfGroup.of(element), hunk);
+                case PENDING -> putPending(element, hunk);
                 default -> Outcome.IMPOSSIBLE;
             };
             if (outcome == Outcome.IMPOSSIBLE) {
@@ -121,6 +112,10 @@ final class StreamEdits extends ElementEdits {
                 hunk.range().set(i, new RangeElement(element.key(), element.value(), element.hash() + 1));
             }
         }
+        for (RangeElement element : gone.subList(entries, gone.size())) {
+            remove(element, hunk);
+        }
+        found.clear();
         return true;
     }
 
@@ -137,22 +132,28 @@ final class StreamEdits extends ElementEdits {
             ByteBuffer in = ByteBuffer.wrap(element.key()).position(1);
             return new OfGroup(RangeElement.sized(in), element.keyFrom(in.position()));
         }
+
+        byte[] groupKey() {
+            return new EntryBytes().addByte(GROUP).add(group).copy();
+        }
     }
 
-    private void remove(RangeElement element) {
-        if (element.key()[0] == ENTRY) {
-            gather("XDEL", StreamId.read(element.key(), 1));
-            length--;
-        } else if (element.key()[0] == GROUP) {
+    private boolean has(byte[] wanted, Hunk hunk) throws IOException {
+        ByteBuffer id = ByteBuffer.wrap(wanted);
+        return found.contains(id)
+                || (shadow.has(wanted, Arrays.copyOf(wanted, wanted.length + 1), hunk.range()) && found.add(id));
+    }
+
+    private void remove(RangeElement element, Hunk hunk) throws IOException {
+        byte kind = element.key()[0];
+        if (kind == GROUP) {
             emit("XGROUP", "DESTROY", key, element.keyFrom(1));
-            consumersByGroup.remove(ByteBuffer.wrap(element.keyFrom(1)));
             hasRemovedOwner = true;
-        } else {
+        } else if (has(OfGroup.of(element).groupKey(), hunk)) {
             OfGroup name = OfGroup.of(element);
-            Set<ByteBuffer> consumers = consumersByGroup.get(ByteBuffer.wrap(name.group));
-            if (consumers != null && element.key()[0] == PENDING) {
+            if (kind == PENDING) {
                 emit("XACK", key, name.group, StreamId.read(name.rest, 0));
-            } else if (consumers != null && consumers.remove(ByteBuffer.wrap(name.rest))) {
+            } else {
                 emit("XGROUP", "DELCONSUMER", key, name.group, name.rest);
                 hasRemovedOwner = true;
             }
@@ -193,61 +194,51 @@ final class StreamEdits extends ElementEdits {
         return Outcome.SENT;
     }
 
-    private Outcome putGroup(RangeElement group) {
+    private Outcome putGroup(RangeElement group, Hunk hunk) {
         byte[] name = group.keyFrom(1);
         long read = EntryBytes.longAt(group.value(), StreamId.SIZE);
-        boolean isNew = consumersByGroup.putIfAbsent(ByteBuffer.wrap(name), new HashSet<>()) == null;
+        boolean isNew = !hunk.replaces(group);
         emit("XGROUP", isNew ? "CREATE" : "SETID", key, name, StreamId.read(group.value(), 0), "ENTRIESREAD", read);
         // Newer servers lower the count to that of the added entries.
         return read > entriesAdded ? Outcome.PUT_OFF : Outcome.SENT;
     }
 
-    private Outcome putConsumer(OfGroup name) {
-        Set<ByteBuffer> consumers = consumersByGroup.get(ByteBuffer.wrap(name.group));
-        if (consumers == null) {
+    private Outcome putConsumer(OfGroup name, Hunk hunk) throws IOException {
+        if (!has(name.groupKey(), hunk)) {
             return Outcome.PUT_OFF;
         }
-        consumers.add(ByteBuffer.wrap(name.rest));
         emit("XGROUP", "CREATECONSUMER", key, name.group, name.rest);
         return Outcome.SENT;
     }
 
-    private Outcome putPending(RangeElement pending, List<RangeElement> range) throws IOException {
+    private Outcome putPending(RangeElement pending, Hunk hunk) throws IOException {
         OfGroup name = OfGroup.of(pending);
-        StreamId id = StreamId.read(name.rest, 0);
         long millis = EntryBytes.longAt(pending.value(), 0);
+        long deliveries = EntryBytes.longAt(pending.value(), Long.BYTES);
         byte[] consumer = pending.valueFrom(2 * Long.BYTES);
+        EntryBytes consumerKey = new EntryBytes().addByte(CONSUMER).addInt(name.group.length);
+        consumerKey.add(name.group).add(consumer);
         if (millis < 0) {
             // XNACK has released it.
             return Outcome.IMPOSSIBLE;
-        } else if (!consumersByGroup
-                .getOrDefault(ByteBuffer.wrap(name.group), Set.of())
-                .contains(ByteBuffer.wrap(consumer))) {
+        } else if (!has(name.groupKey(), hunk) || !has(consumerKey.copy(), hunk)) {
             return Outcome.PUT_OFF;
-        } else if (isFirstPass) {
+        }
+        StreamId id = StreamId.read(name.rest, 0);
+        List<byte[]> claim = RemoteServer.request("XCLAIM", key, name.group, consumer, 0, id);
+        claim.addAll(RemoteServer.request("TIME", millis, "RETRYCOUNT", deliveries, "FORCE", "JUSTID"));
+        EntryBytes entry = id.writeTo(new EntryBytes().addByte(ENTRY));
+        if (isFirstPass) {
             emit("XADD", key, id, "", "");
         } else if (lastId.isBefore(id) && passVersion.orElse(version) != version) {
             // The entry was added during this pass. That change brings another pass, so this one may end.
             return Outcome.PUT_OFF;
-        } else if (!shadow.hasPrefix(
-                new EntryBytes().addByte(ENTRY).add(name.rest).copy(), range)) {
+        } else if (!shadow.has(entry.copy(), entry.behindPrefix().copy(), hunk.range())) {
             // The entry may just have been added, or its consumer may be about to acknowledge it.
             orphanHash = orphanHash == 0 ? pending.hash() : orphanHash;
             return pending.hash() == formerOrphanHash ? Outcome.IMPOSSIBLE : Outcome.PUT_OFF;
         }
-        emit(
-                "XCLAIM",
-                key,
-                name.group,
-                consumer,
-                0,
-                id,
-                "TIME",
-                millis,
-                "RETRYCOUNT",
-                EntryBytes.longAt(pending.value(), Long.BYTES),
-                "FORCE",
-                "JUSTID");
+        commands.add(claim);
         if (isFirstPass) {
             removePlaceholder();
         }

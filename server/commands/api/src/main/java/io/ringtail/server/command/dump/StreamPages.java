@@ -10,7 +10,6 @@ public final class StreamPages {
 
     private static final int PAGE_BYTES = 256 << 10;
 
-    private long nodeCount;
     private long length;
     private StreamId firstId = StreamId.ZERO;
     private byte[] tail = {};
@@ -31,14 +30,14 @@ public final class StreamPages {
         return out.finish().copy();
     }
 
-    /** Takes the next page, and writes its nodes. The value is the {@link #head}, all nodes, and the {@link #tail}. */
-    public void add(byte[] payload, OutputStream nodes) throws IOException {
+    /** Writes the nodes of the next page, and returns their count. The {@link #tail} follows the last node. */
+    public long add(byte[] payload, OutputStream nodes) throws IOException {
         RdbReader in = RdbReader.ofValue(payload);
         long count = in.length();
         int start = in.position();
         for (long i = 0; i < count; i++) {
             StreamId id = StreamId.read(in.stringCopy(), 0);
-            firstId = nodeCount++ == 0 ? id : firstId;
+            firstId = length == 0 && i == 0 ? id : firstId;
             RdbReader ignored = in.string();
         }
         nodes.write(payload, start, in.position() - start);
@@ -52,12 +51,7 @@ public final class StreamPages {
         out.length(Math.max(length, in.length()));
         out.raw(in.raw(payload.length - DumpPayload.FOOTER_SIZE - in.position()));
         tail = out.copy();
-    }
-
-    public byte[] head() {
-        RdbWriter out = new RdbWriter(0);
-        out.length(nodeCount);
-        return out.copy();
+        return count;
     }
 
     public byte[] tail() {

@@ -5,20 +5,20 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.changes.NameMessages;
 import io.ringtail.server.migration.ExportTarget;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Shadow}s of one follower that no pass is using. The least recently used ones make room. A key without a
  * shadow is sent anew at its next change. Confined to the follower's thread.
  */
-final class Shadows implements Closeable {
+final class ShadowCache {
 
     /** A smaller dump is sent whole. */
     private static final int DUMP_BYTES_MIN = 900;
@@ -31,24 +31,25 @@ final class Shadows implements Closeable {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final FollowerRun.Parts parts;
+    private final FollowerSetup setup;
+    private final IntPredicate allSpeak;
     private final ExportTarget target;
     private final ShadowFile file;
     private final LinkedHashMap<ByteBuffer, Shadow> byKey = new LinkedHashMap<>();
     private long optionalNanos;
 
-    Shadows(FollowerRun.Parts parts, ExportTarget target) throws IOException {
-        this.parts = parts;
+    /** @param allSpeak tells whether all members speak a version of the node protocol */
+    ShadowCache(ShadowFile file, FollowerSetup setup, ExportTarget target, IntPredicate allSpeak) {
+        this.file = file;
+        this.setup = setup;
         this.target = target;
-        file = new ShadowFile(parts.directory());
-        optionalNanos = parts.nanoTime() - OPTIONAL_BURST * TICK_NANOS;
+        this.allSpeak = allSpeak;
+        optionalNanos = setup.threads().nanoTime() - OPTIONAL_BURST * TICK_NANOS;
     }
 
     /** An import gets whole keys: it must be able to repeat a command, and its destination expires keys by itself. */
     boolean suit(String type) {
-        return Shadow.TYPES.contains(type)
-                && !target.isRingtail()
-                && parts.node().allSpeak(ProtocolVersion.ELEMENT_RANGES);
+        return Shadow.TYPES.contains(type) && !target.isRingtail() && allSpeak.test(ProtocolVersion.ELEMENT_RANGES);
     }
 
     /** Whether a key is to be sent by its elements. */
@@ -62,14 +63,14 @@ final class Shadows implements Closeable {
         } else if (byKey.containsKey(NameMessages.idOf(state.key()))) {
             return true;
         }
-        long savedNanos = Math.min(parts.nanoTime() - optionalNanos, OPTIONAL_BURST * TICK_NANOS);
+        long savedNanos = Math.min(setup.threads().nanoTime() - optionalNanos, OPTIONAL_BURST * TICK_NANOS);
         boolean isAdmitted = savedNanos >= TICK_NANOS;
-        optionalNanos = parts.nanoTime() - savedNanos + (isAdmitted ? TICK_NANOS : 0);
+        optionalNanos = setup.threads().nanoTime() - savedNanos + (isAdmitted ? TICK_NANOS : 0);
         return isAdmitted;
     }
 
     Shadow create(Key key, String type) throws IOException {
-        return new Shadow(key.userKey(), type, file, parts.setup(), target);
+        return new Shadow(key.userKey(), type, file, setup, target);
     }
 
     /** The caller keeps the shadow again, or frees it. */
@@ -90,11 +91,8 @@ final class Shadows implements Closeable {
 
     void clear(int database) {
         for (ByteBuffer id : List.copyOf(byKey.keySet())) {
-            byte[] bytes = new byte[id.limit()];
-            id.get(0, bytes);
-            Key key = new Key().setEncoded(bytes, 0, bytes.length);
-            if (key.database() == database) {
-                forget(key);
+            if (Byte.toUnsignedInt(id.get(Key.DATABASE_OFFSET)) == database) {
+                Objects.requireNonNull(byKey.remove(id)).free();
             }
         }
     }
@@ -120,7 +118,9 @@ final class Shadows implements Closeable {
             step = shadow.step(answers);
             var _ = shadow.takeCommands();
         } while (step == Shadow.Step.GOES_ON && shadow.version() == state.version() && !file.isFull());
-        if (export.writeCurrent(state.key()) && step == Shadow.Step.PASSED && isUnchanged(shadow, state, answers)) {
+        if (export.write(state.key(), export.beginDump(state.key()))
+                && step == Shadow.Step.PASSED
+                && isUnchanged(shadow, state, answers)) {
             keep(state.key(), shadow);
         } else {
             shadow.free();
@@ -141,10 +141,5 @@ final class Shadows implements Closeable {
         } while (needsPass && step == Shadow.Step.GOES_ON);
         shadow.rewind();
         return true;
-    }
-
-    @Override
-    public void close() throws IOException {
-        file.close();
     }
 }
