@@ -62,6 +62,21 @@ class HyperLogLogAddTest {
         assertThat(checksum.getValue()).isEqualTo(expectedChecksum);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {100, 3000, 100_000})
+    void aMergeHasTheBytesOfAddingAllElements(int count) {
+        tester.run(pfadd(0, 60_000 + count));
+        byte[] added = value();
+        tester.run("DEL k");
+        tester.run(pfadd(60_000, count));
+        tester.run("RENAME k other");
+        tester.run(pfadd(0, 60_000));
+
+        tester.run("PFMERGE k other");
+
+        assertThat(value()).isEqualTo(added);
+    }
+
     @Test
     void cachedCountBecomesStaleOnlyWhenRegisterChanges() {
         tester.run(pfadd(0, 3000));

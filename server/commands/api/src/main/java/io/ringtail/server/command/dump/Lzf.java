@@ -86,7 +86,8 @@ final class Lzf {
             int from = last[hash];
             last[hash] = in;
             if (from < 0 || in - from > MAX_DISTANCE || !sameStart(source, from, in)) {
-                in++;
+                // Where nothing has matched for long, the steps grow.
+                in += 1 + Math.min((in - literals) / MAX_LITERALS, MAX_LITERALS);
                 continue;
             }
             int longest = Math.min(MAX_MATCH, end - in);

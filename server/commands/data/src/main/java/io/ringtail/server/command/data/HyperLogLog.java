@@ -43,6 +43,8 @@ final class HyperLogLog {
     private static final int BITS = 6;
     private static final int MASK = (1 << BITS) - 1;
     private static final int DENSE_SIZE = HEADER_SIZE + REGISTERS * BITS / 8;
+    private static final long REGISTER_BITS = 0x3F3F3F3F3F3F3F3FL;
+    private static final long TOP_BITS = 0x8080808080808080L;
     private static final int INDEX_BITS = 14;
     private static final int RANK_BITS = Long.SIZE - INDEX_BITS;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -158,6 +160,11 @@ final class HyperLogLog {
         return Math.min(HEADER_SIZE + index * BITS / 8, DENSE_SIZE - 2);
     }
 
+    /** Where the word of the dense form begins whose last six bytes are eight registers from an index on. */
+    private static int wordOffset(int index) {
+        return HEADER_SIZE + index * BITS / 8 - Short.BYTES;
+    }
+
     private static int shiftInWindow(int index) {
         return index * BITS - (windowOffset(index) - HEADER_SIZE) * 8;
     }
@@ -203,8 +210,12 @@ final class HyperLogLog {
     /** Raises each of the given registers to this one's. */
     void raise(byte[] registers) {
         if (isDense()) {
-            for (int i = 0; i < REGISTERS; i++) {
-                registers[i] = (byte) Math.max(registers[i], getInWindow(bytes, windowOffset(i), i));
+            for (int i = 0; i < REGISTERS; i += Long.BYTES) {
+                long own = Long.expand((long) LONG.get(bytes, wordOffset(i)) >>> Short.SIZE, REGISTER_BITS);
+                long other = (long) LONG.get(registers, i);
+                // The top bit of a byte outlives the subtraction if this one's register is not the smaller.
+                long isGreater = ((((own | TOP_BITS) - other) & TOP_BITS) >>> 7) * MASK;
+                LONG.set(registers, i, (own & isGreater) | (other & ~isGreater));
             }
             return;
         }
@@ -224,9 +235,14 @@ final class HyperLogLog {
         }
         bytes = Arrays.copyOf(bytes, DENSE_SIZE);
         bytes[ENCODING] = 0;
-        Arrays.fill(bytes, HEADER_SIZE, DENSE_SIZE, (byte) 0);
-        for (int i = 0; i < REGISTERS; i++) {
-            boolean ignored = raiseInWindow(bytes, windowOffset(i), i, registers[i]);
+        for (int i = 0, at = HEADER_SIZE; i < REGISTERS; i += 4, at += 3) {
+            int four = registers[i]
+                    | registers[i + 1] << BITS
+                    | registers[i + 2] << 2 * BITS
+                    | registers[i + 3] << 3 * BITS;
+            bytes[at] = (byte) four;
+            bytes[at + 1] = (byte) (four >> 8);
+            bytes[at + 2] = (byte) (four >> 16);
         }
     }
 
