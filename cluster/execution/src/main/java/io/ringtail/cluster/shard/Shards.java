@@ -136,8 +136,9 @@ public final class Shards {
     }
 
     /**
-     * Whether keys may get other shards between this ring and an epoch. A node must not learn the terms of such an epoch
-     * early: it would stand above them with the former shards, and its entries would pass the {@link #lastFormerTerm}.
+     * Whether keys may get other shards between this ring and an epoch. A node must not learn the terms of such an
+     * epoch early: it would stand above them with the former shards, and its entries would pass the {@link
+     * #lastFormerTerm}.
      */
     public boolean mayChangeBy(long epoch) {
         return epoch > ring.epoch() && ring.topology().usesDatacenters() && !node.has(Flaw.RESHARDING_UNFENCED);

@@ -1,9 +1,5 @@
 package io.ringtail.server.cli;
 
-import io.ringtail.protocol.Printable;
-import io.ringtail.protocol.client.Reply;
-import io.ringtail.server.remote.RemoteServer;
-import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,12 +60,7 @@ final class DatacenterTool extends Tool {
 
     @Override
     int run() throws IOException {
-        List<String> words = words();
-        try (RemoteServer server = RemoteServer.connect(connection.endpoint())) {
-            for (Reply line : Replies.list(server.call(words.toArray()))) {
-                System.out.println(Printable.line(Replies.text(line)));
-            }
-        }
+        printLines(connection, words());
         System.out.println(
                 isDryRun
                         ? "Nothing was changed."

@@ -4,7 +4,6 @@ import io.ringtail.protocol.Printable;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.data.Recycling;
 import io.ringtail.server.remote.RemoteServer;
-import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -127,11 +126,7 @@ final class NodeTools {
             if (isPartial) {
                 words.add("PARTIAL");
             }
-            try (RemoteServer server = RemoteServer.connect(connection.endpoint())) {
-                for (Reply line : Replies.list(server.call(words.toArray()))) {
-                    System.out.println(Printable.line(Replies.text(line)));
-                }
-            }
+            printLines(connection, words);
             System.out.println(
                     isDryRun
                             ? "Nothing was changed."

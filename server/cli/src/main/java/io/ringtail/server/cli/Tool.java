@@ -1,9 +1,13 @@
 package io.ringtail.server.cli;
 
 import io.ringtail.protocol.Printable;
+import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.config.FileFailure;
+import io.ringtail.server.remote.RemoteServer;
+import io.ringtail.server.remote.Replies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -17,6 +21,15 @@ abstract class Tool implements Callable<Integer> {
 
     /** Returns the exit code. */
     abstract int run() throws IOException;
+
+    /** Sends a command that answers with lines, and prints them. */
+    static void printLines(ConnectionOptions connection, List<String> words) throws IOException {
+        try (RemoteServer server = RemoteServer.connect(connection.endpoint())) {
+            for (Reply line : Replies.list(server.call(words.toArray()))) {
+                System.out.println(Printable.line(Replies.text(line)));
+            }
+        }
+    }
 
     /** From now on Ctrl-C and SIGTERM only make the result true, and the process ends when {@link #run} does. */
     final BooleanSupplier catchStop() {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** What an operator or bad luck does to whole data centers of an {@link AgingCluster}. Confined to the world's thread. */
+/** What an operator or bad luck does to data centers of an {@link AgingCluster}. Confined to the world's thread. */
 final class DatacenterSteps implements AutoCloseable {
     static final String FENCE_CHECKER = "LostMembersAreFenced";
 

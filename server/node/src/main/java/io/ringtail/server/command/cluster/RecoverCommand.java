@@ -17,8 +17,8 @@ import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.command.service.Services;
 
 /**
- * {@code RT.RECOVER}, which {@code ringtail recover} sends: a survivor becomes a cluster of its own. Several survivors of
- * dead data centers stay together, as with {@link DatacenterCommand}.
+ * {@code RT.RECOVER}, which {@code ringtail recover} sends: a survivor becomes a cluster of its own. Several survivors
+ * of dead data centers stay together, as with {@link DatacenterCommand}.
  */
 final class RecoverCommand {
     private RecoverCommand() {}
