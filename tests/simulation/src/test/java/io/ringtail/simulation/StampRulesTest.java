@@ -220,6 +220,53 @@ final class StampRulesTest {
         });
     }
 
+    @Test
+    void aBorrowerInSyncFetchesNeitherRecordsNorElements() {
+        List<MessageType> sent = new ArrayList<>();
+        String count = play(Set.of(), (stage, keys) -> {
+            assertThat(stage.ask(A, "SADD " + keys.get(0) + " a b c d e f g h i"))
+                    .isEqualTo("9");
+            assertThat(stage.ask(A, "SADD " + keys.get(1) + " j k l m n o p q r"))
+                    .isEqualTo("9");
+            stage.awaitSync();
+            stage.lose((from, to, type) -> from == B && !sent.add(type));
+            // Nothing tells beforehand which elements a script reads.
+            String script = "return(redis.call('SMOVE',KEYS[1],KEYS[2],'a'))";
+            assertThat(stage.ask(B, "EVAL " + script + " 2 " + keys.get(0) + " " + keys.get(1)))
+                    .isEqualTo("1");
+            return stage.ask(C, "SCARD " + keys.get(1));
+        });
+        assertThat(count).isEqualTo("10");
+        assertThat(sent).containsOnlyOnce(CONFIRM).doesNotContain(READ);
+    }
+
+    @Test
+    void aBorrowerThatIsBehindReadsAtAQuorumAtOnce() {
+        List<MessageType> sent = new ArrayList<>();
+        String reply = play(Set.of(), (stage, keys) -> {
+            keepBehind(stage, B);
+            set(stage, A, keys.get(0));
+            set(stage, A, keys.get(1));
+            stage.lose((from, to, type) -> (from == B && !sent.add(type)) || type == WRITE);
+            return stage.ask(B, "BITOP OR " + keys.get(0) + " " + keys.get(1));
+        });
+        assertThat(reply).isEqualTo("1");
+        assertThat(sent).contains(READ).doesNotContain(CONFIRM);
+    }
+
+    /** A lends the locks to itself, so only the others can tell it of the write. */
+    @Test
+    void aBorrowerHasItsStampConfirmed() {
+        needs(Flaw.STRAY_KEEPS_SYNC, "2", "0", (stage, keys) -> {
+            stage.lose((from, to, type) -> to == A && type == WRITE);
+            assertThat(stage.ask(B, WEAK + "SET " + beside(keys.get(1)) + " 41"))
+                    .isEqualTo("OK");
+            stage.pass(2);
+            String script = "return(redis.call('STRLEN','" + beside(keys.get(1)) + "'))";
+            return stage.ask(A, "EVAL " + script + " 2 " + keys.get(0) + " " + keys.get(1));
+        });
+    }
+
     /** Which of the two others follows A is not the story's business, so each of them is behind once. */
     @Test
     void aNewLeaderThatIsBehindGivesOutNoStampTwice() {

@@ -95,6 +95,9 @@ public final class FetchedRecord {
     public boolean readWhole(Record into) {
         if (element != null) {
             into.wrapOwn(element, 0, element.length);
+        } else if (record.isCollection() && !record.isPart()) {
+            // A merge would decode the elements.
+            into.copyOf(record);
         } else if (!record.isPart()) {
             into.clear().merge(record);
         }

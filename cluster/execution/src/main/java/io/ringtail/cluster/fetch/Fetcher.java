@@ -238,17 +238,22 @@ public final class Fetcher {
         return client.locks.isLacking() || fetches.ask(client);
     }
 
-    /** Whether this node leads a key for the command, and its store has every entry of the key's slot. */
+    /** Whether the command has the lock of a key, and this node's store has every entry of the key's slot. */
     public boolean isCurrent(ClientState client, Key key) {
-        Shard shard = client.locks.shard();
         Shards shards = local.shards();
-        return shard != null
-                && client.locks.slot() == key.slot()
-                && client.findings().missedPages() == 0
-                && shards.of(key) == shard
-                && shards.letsLeaderReadAlone(key, client.fetchLevel())
-                && shards.stamps.of(key) instanceof SlotStamp stamp
-                && (stamp.isStill(client.locks.currentBase()) || local.has(Flaw.LEADER_READS_ALONE));
+        if (!client.isLed()
+                || client.findings().missedPages() > 0
+                || !(shards.stamps.of(key) instanceof SlotStamp stamp)) {
+            return false;
+        }
+        Shard shard = shards.of(key);
+        if (client.locks.slot() == key.slot() && client.locks.shard() == shard) {
+            return shards.letsLeaderReadAlone(key, client.fetchLevel())
+                    && (stamp.isStill(client.locks.currentBase()) || local.has(Flaw.LEADER_READS_ALONE));
+        }
+        return client.locks.borrowed() instanceof LockGrants borrowed
+                && borrowed.isCurrent(new LockGrant.Request(key.slot(), shard), stamp)
+                && shards.isPlain(key, client.fetchLevel(), false);
     }
 
     /**
@@ -282,7 +287,7 @@ public final class Fetcher {
     }
 
     /**
-     * Reads a record as a single node does, if this node leads the key and trusts its store. Returns false if the
+     * Reads a record as a single node does, if the store {@linkplain #isCurrent is current}. Returns false if the
      * record has to be fetched: it is on disk, or large enough to be counted toward the clients' memory.
      */
     public boolean readCurrent(ClientState client, Key key, Record into, ValuePart part) {
@@ -311,7 +316,7 @@ public final class Fetcher {
         return !client.fetched.hasMetColdRead() && isCurrent(client, key);
     }
 
-    /** Takes a record from the store of the key's leader, so that the job need not wait. */
+    /** Takes a record from a store that {@linkplain #isCurrent is current}, so that the job need not wait. */
     public boolean readAtLeader(ClientState client, FetchedRecord entry) {
         if (!isCurrent(client, entry.key) || !readInSync(entry.key, probe, small) || probe.isPart()) {
             return false;

@@ -27,7 +27,10 @@ public interface LockGrant {
     /** The term in which a request was granted. */
     long term(int request);
 
-    /** The stamp for the entry, if it changes the slot of a request. Asking says that it does. */
+    /** The stamp for the entry, if it changes the slot of a request. */
+    Stamp stamp(int request);
+
+    /** The same for an entry that does change the slot. */
     Stamp takeStamp(int request);
 
     /** What was done under the locks. */

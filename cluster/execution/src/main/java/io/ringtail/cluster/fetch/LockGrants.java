@@ -2,14 +2,17 @@ package io.ringtail.cluster.fetch;
 
 import io.ringtail.cluster.replication.Draft;
 import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The locks that one placement of a job has borrowed, from any number of members. Confined to the job's loop. */
 public final class LockGrants {
@@ -25,6 +28,10 @@ public final class LockGrants {
     final Map<LockGrant.Request, Granted> granted = new HashMap<>();
 
     private final Map<Shard, Long> terms = new LinkedHashMap<>();
+
+    /** The slots of which a majority has confirmed, under these locks, that it has nothing more than this node. */
+    private final Set<LockGrant.Request> confirmed = new HashSet<>();
+
     private int awaited;
 
     public void await() {
@@ -60,6 +67,20 @@ public final class LockGrants {
                 .filter(each -> each.getKey().isOver(each.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Whether this node holds all proposals that the lender of a lock has counted, and nothing else. */
+    boolean isInSync(LockGrant.Request lock, SlotStamp own) {
+        return granted.get(lock) instanceof Granted found && own.precedes(found.grant.stamp(found.request));
+    }
+
+    void confirm(LockGrant.Request lock) {
+        confirmed.add(lock);
+    }
+
+    /** Whether the job may read a slot from this node's store, as a leader does that trusts its own. */
+    public boolean isCurrent(LockGrant.Request lock, SlotStamp own) {
+        return confirmed.contains(lock) && isInSync(lock, own);
     }
 
     /** See {@link LockGrant#takeStamp}. None if the lock is not among these. */

@@ -127,7 +127,7 @@ final class QuorumFetches {
                 of.await();
                 boolean isAskedHere =
                         mayLeave ? confirmHeld(client, entry, wanted, versionsOnly) : readSynced(client, entry, tick);
-                if (!isAskedHere) {
+                if (!isAskedHere && (versionsOnly || !readUnderLoan(client, entry))) {
                     read(new Answer(client, entry, seeksMoment), versionsOnly, nowNanos);
                 }
             }
@@ -184,7 +184,7 @@ final class QuorumFetches {
                 answered(client, entry, record, null);
             }
         };
-        if (confirmSynced(client, key, told)) {
+        if (confirmSynced(client, key, new ReadGroup(), told)) {
             return true;
         }
         Key own = new Key().setEncoded(key.bytes(), 0, key.size());
@@ -192,17 +192,50 @@ final class QuorumFetches {
             quorums.loadWaiting(own, uncounted);
             loop.execute(() -> {
                 quorums.beginTurn();
-                if (!confirmSynced(client, own, told)) {
+                if (!confirmSynced(client, own, new ReadGroup(), told)) {
                     told.accept(null);
                 }
             });
         });
     }
 
-    /** Returns false if the record is not at hand, or nobody can confirm it. */
-    private boolean confirmSynced(ClientState client, Key key, Consumer<@Nullable Record> told) {
-        Record record = new Record();
+    /**
+     * The same for a job that has borrowed the lock, and a record in memory. Nobody else proposes for the slot
+     * meanwhile, so the confirmed stamp holds for all further records that the job reads of it.
+     */
+    private boolean readUnderLoan(ClientState client, FetchedRecord entry) {
+        if (!(client.locks.borrowed() instanceof LockGrants borrowed)
+                || client.trace() != null
+                || client.findings().missedPages() > 0) {
+            return false;
+        }
+        Key key = entry.key;
+        Shards shards = peers.local().shards();
+        LockGrant.Request lock = new LockGrant.Request(key.slot(), shards.of(key));
+        boolean isInSync = shards.stamps.of(key) instanceof SlotStamp stamp
+                && borrowed.isInSync(lock, stamp)
+                && !client.pending.mayLackWrite(key)
+                && shards.isPlain(key, client.fetchLevel(), false);
+        if (!isInSync) {
+            return false;
+        }
         ReadGroup group = new ReadGroup();
+        int number = client.fetched.number();
+        return confirmSynced(client, key, group, record -> {
+            if (client.fetched.number() == number && record == null) {
+                read(client, entry, false, loop.nanoTime());
+            } else if (client.fetched.number() == number && record != null) {
+                if (group.isByStamps()) {
+                    borrowed.confirm(lock);
+                }
+                answered(client, entry, record, null);
+            }
+        });
+    }
+
+    /** Returns false if the record is not at hand, or nobody can confirm it. */
+    private boolean confirmSynced(ClientState client, Key key, ReadGroup group, Consumer<@Nullable Record> told) {
+        Record record = new Record();
         try {
             if (!quorums.readHere(key, client.recordLevel(), record, uncounted, group, 0)
                     || record.isPart()

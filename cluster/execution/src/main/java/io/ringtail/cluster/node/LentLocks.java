@@ -81,6 +81,11 @@ final class LentLocks {
         }
 
         @Override
+        public final Stamp stamp(int request) {
+            return stamps[request];
+        }
+
+        @Override
         public final Stamp takeStamp(int request) {
             used.set(request);
             return stamps[request];

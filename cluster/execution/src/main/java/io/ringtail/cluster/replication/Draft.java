@@ -56,6 +56,9 @@ public final class Draft {
     private int entryOffset;
     private int fenceCount;
 
+    /** Whether a borrowed slot needs a merge. It may be stamped again, and replicas go by its last stamp. */
+    private boolean mergesBorrowed;
+
     Draft(Shards shards) {
         this.shards = shards;
     }
@@ -67,6 +70,7 @@ public final class Draft {
         isPlain = true;
         payload = Payload.RECORDS;
         stamps.clear();
+        mergesBorrowed = false;
         reads.clear();
         oldestHlc = Long.MAX_VALUE;
         kind = WriteKind.ADDS;
@@ -138,13 +142,16 @@ public final class Draft {
     }
 
     public void stamp(StampSource source) {
-        stamps.add(source);
+        stamps.add(mergesBorrowed && source instanceof StampSource.Borrowed borrowed ? borrowed.merged() : source);
     }
 
     /** The slot that was stamped last has a causal record that replicas have to merge with theirs. */
     public void needsMerge() {
         if (!stamps.isEmpty() && stamps.getLast() instanceof StampSource.Own(SlotStamp slot, long term, long _)) {
             stamps.set(stamps.size() - 1, new StampSource.Own(slot, term, 0));
+        } else if (!stamps.isEmpty() && stamps.getLast() instanceof StampSource.Borrowed last) {
+            mergesBorrowed = true;
+            stamps.set(stamps.size() - 1, last.merged());
         }
     }
 

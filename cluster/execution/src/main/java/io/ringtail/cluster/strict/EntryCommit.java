@@ -328,7 +328,8 @@ public final class EntryCommit implements ChangeSink {
             entry.stamp(new StampSource.Own(slot, locks.term(), borrowed == null ? locks.currentBase() : 0));
         } else {
             LockGrant.Request lock = new LockGrant.Request(key.slot(), shard);
-            entry.stamp(new StampSource.Borrowed(slot, borrowed == null ? Stamp.NONE : borrowed.takeStamp(lock)));
+            Stamp stamp = borrowed == null ? Stamp.NONE : borrowed.takeStamp(lock);
+            entry.stamp(new StampSource.Borrowed(slot, stamp, borrowed != null && borrowed.isCurrent(lock, slot)));
         }
         return entry;
     }

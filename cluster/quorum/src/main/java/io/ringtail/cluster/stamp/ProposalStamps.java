@@ -36,7 +36,7 @@ public final class ProposalStamps {
                     add(slot, stamp, stamp.base() == wholeBase, true);
                 }
             }
-            case StampSource.Borrowed(SlotStamp slot, Stamp stamp) -> add(slot, stamp, false, false);
+            case StampSource.Borrowed(SlotStamp slot, Stamp stamp, boolean isWhole) -> add(slot, stamp, isWhole, false);
         }
     }
 

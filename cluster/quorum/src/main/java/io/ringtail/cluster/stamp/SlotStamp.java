@@ -163,6 +163,11 @@ public final class SlotStamp {
         return readableCount;
     }
 
+    /** Whether the slot is in sync at the stamp just before another. */
+    public synchronized boolean precedes(Stamp next) {
+        return !next.isNone() && base == next.base() && readableCount == next.count() - 1;
+    }
+
     /** Whether the slot has been in sync at its present stamp since before the tick of that number. */
     synchronized boolean isUnchangedSince(long tickNumber) {
         return readableCount != NOT_IN_SYNC && changedAfterTicks < tickNumber;
@@ -215,8 +220,7 @@ public final class SlotStamp {
      */
     synchronized boolean beginStoring(Stamp stamp, boolean isWhole) {
         isStoring = true;
-        boolean isNext = base == stamp.base() && readableCount == stamp.count() - 1;
-        takesWhole = isWhole && (isNext || keeper.has(Flaw.REPLACED_OUT_OF_ORDER));
+        takesWhole = isWhole && (precedes(stamp) || keeper.has(Flaw.REPLACED_OUT_OF_ORDER));
         return strays.length > 0;
     }
 

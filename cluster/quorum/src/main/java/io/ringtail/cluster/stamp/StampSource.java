@@ -13,6 +13,14 @@ public sealed interface StampSource {
      */
     record Own(SlotStamp slot, long term, long wholeBase) implements StampSource {}
 
-    /** The stamp came with a borrowed lock. It is none if the lender has given none. */
-    record Borrowed(SlotStamp slot, Stamp stamp) implements StampSource {}
+    /**
+     * The stamp came with a borrowed lock. It is none if the lender has given none.
+     *
+     * @param isWhole whether each causal record was made of all that the stamp before this one has of its key
+     */
+    record Borrowed(SlotStamp slot, Stamp stamp, boolean isWhole) implements StampSource {
+        public Borrowed merged() {
+            return new Borrowed(slot, stamp, false);
+        }
+    }
 }
