@@ -89,14 +89,19 @@ class ArchitectureTest {
             Map.entry("search.text", List.of("search.error")),
             Map.entry("search.expression", List.of("search.content", "search.error")),
             Map.entry("search.argument", List.of("protocol", "search.error", "search.expression")),
+            Map.entry("search.answer", List.of("protocol", "search.error", "search.expression")),
             Map.entry(
                     "search.aggregate",
                     List.of(
                             "protocol",
+                            "search.answer",
                             "search.argument",
                             "search.content",
                             "search.error",
                             "search.expression",
+                            "search.match",
+                            "search.query",
+                            "search.schema",
                             "search.text")),
             Map.entry(
                     "search.schema",
@@ -147,6 +152,7 @@ class ArchitectureTest {
                     List.of(
                             "protocol",
                             "search.aggregate",
+                            "search.answer",
                             "search.argument",
                             "search.content",
                             "search.document",
@@ -899,6 +905,7 @@ class ArchitectureTest {
                             "engine",
                             "engine.changes",
                             "protocol",
+                            "search.aggregate",
                             "search.content",
                             "search.error",
                             "search.index",

@@ -123,8 +123,9 @@ final class SimulatedSearch {
                 .toList();
         Inquiry inquiry = Inquiries.search(open.index().definition(), words);
         open.local().refresh();
-        byte[] answer = inquiry.answer(open.local(), new Scope(null, NO_CONTENTS, Allowance.UNLIMITED, 1));
-        List<Reply> parts = partsOf((SearchResult.Whole) inquiry.combine(List.of(answer), Allowance.UNLIMITED));
+        Scope scope = new Scope(null, NO_CONTENTS, Allowance.UNLIMITED, 1, Integer.MAX_VALUE, List.of(), null);
+        byte[] answer = open.local().read(snapshot -> inquiry.answer(snapshot, scope));
+        List<Reply> parts = partsOf((SearchResult.Whole) inquiry.combine(List.of(answer), false, Allowance.UNLIMITED));
         List<String> documents = new ArrayList<>();
         for (int i = 1; i < parts.size(); i += 2) {
             String value = parts.get(i + 1) instanceof Reply.Bulk sortKey ? text(sortKey.bytes()) : "";

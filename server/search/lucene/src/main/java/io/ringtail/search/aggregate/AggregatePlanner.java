@@ -3,6 +3,7 @@ package io.ringtail.search.aggregate;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.ExpressionNode;
 import io.ringtail.search.expression.ExpressionParser;
+import io.ringtail.search.query.ParsedQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -17,77 +18,71 @@ import org.jspecify.annotations.Nullable;
 final class AggregatePlanner {
     private static final int SORTED_ROWS_DEFAULT = 10;
 
-    private final AggregateSource source;
-    private final ColumnNames names;
+    record Reduce(String function, List<String> arguments, String alias) {}
+
+    record SortProperty(String name, boolean isDescending) {}
+
+    private final ParsedQuery query;
+    final ColumnNames names;
     private final List<PipelineStage> stages = new ArrayList<>();
 
     // The parts of the stage that is still open.
     private final List<PipelineStage.RowStep> steps = new ArrayList<>();
     private @Nullable List<TopRows.SortKey> sortKeys;
     private int sortedRowsMax;
-    private AggregateClause.@Nullable Limit limit;
+    private TopRows.@Nullable Window limit;
 
-    AggregatePlanner(AggregateSource source, boolean addsScores) {
-        this.source = source;
-        names = new ColumnNames(source, addsScores);
+    AggregatePlanner(ParsedQuery query, boolean addsScores) {
+        this.query = query;
+        names = new ColumnNames(query, addsScores);
+        if (query.knn() instanceof ParsedQuery.Knn knn) {
+            int distance = names.key(knn.distance().name());
+            endStage(new TopRows.Window(List.of(new TopRows.SortKey(distance, false)), 0, knn.count()), true);
+        }
     }
 
-    AggregatePlan plan(List<AggregateClause> clauses, @Nullable CursorOptions cursor) {
-        AggregateSource.Nearest nearest = source.nearest();
-        if (nearest != null) {
-            TopRows.SortKey distance = new TopRows.SortKey(names.key(nearest.distanceName()), false);
-            endStage(new TopRows.Window(List.of(distance), 0, nearest.count()), true);
-        }
-        clauses.forEach(this::add);
+    AggregatePlan finish(@Nullable CursorOptions cursor) {
         endWindow();
         if (stages.isEmpty() || !steps.isEmpty()) {
             endStage(TopRows.Window.ALL, false);
         }
-        return new AggregatePlan(names.loader(), List.copyOf(stages), names.layout(), cursor);
+        return new AggregatePlan(query, names.loader(), List.copyOf(stages), names.layout(), cursor);
     }
 
-    private void add(AggregateClause clause) {
-        switch (clause) {
-            case AggregateClause.LoadAll _ -> names.loadAll();
-            case AggregateClause.Load load -> names.load(load.field(), load.alias());
-            case AggregateClause.Apply apply -> addStep(parse(apply.expression()), names.target(apply.alias()));
-            case AggregateClause.Filter filter -> addStep(parse(filter.expression()), PipelineStage.RowStep.FILTER);
-            case AggregateClause.GroupBy groupBy -> addGroups(groupBy);
-            case AggregateClause.SortBy sortBy -> addSort(sortBy);
-            case AggregateClause.Limit last -> limit = last;
-        }
+    void addLimit(TopRows.Window last) {
+        limit = last;
     }
 
-    private ExpressionNode parse(byte[] expression) {
-        return ExpressionParser.parse(expression, names::operand, source::parameter);
-    }
-
-    private void addStep(ExpressionNode expression, int column) {
+    /** @param alias that an APPLY writes; null for a FILTER */
+    void addStep(byte[] text, @Nullable String alias) {
+        ExpressionNode expression = ExpressionParser.parse(text, names::operand, query.options()::parameter);
+        int column = alias == null ? PipelineStage.RowStep.FILTER : names.target(alias);
         endWindow();
         steps.add(new PipelineStage.RowStep(expression, column));
     }
 
-    private void addGroups(AggregateClause.GroupBy groupBy) {
+    void addGroups(List<String> properties, List<Reduce> reduces) {
         endWindow();
-        List<Integer> keyColumns = groupBy.properties().stream().map(names::key).toList();
+        List<Integer> keyColumns = properties.stream().map(names::key).toList();
         List<Reducer> reducers = new ArrayList<>();
-        List<String> outputs = new ArrayList<>(groupBy.properties());
-        for (AggregateClause.Reduce reduce : groupBy.reducers()) {
-            reducers.add(ReducerCatalog.resolve(reduce, names::key));
+        List<String> outputs = new ArrayList<>(properties);
+        for (Reduce reduce : reduces) {
+            reducers.add(new ReducerCatalog(reduce.function(), reduce.arguments(), names::key).reducer());
             outputs.add(reduce.alias());
         }
         names.regroup(outputs);
         endStage(budget -> new GroupTable(keyColumns, reducers, budget), true);
     }
 
-    private void addSort(AggregateClause.SortBy sortBy) {
+    /** @param max 0 if the clause has no MAX */
+    void addSort(List<SortProperty> properties, int max) {
         if (sortKeys != null) {
             throw new SearchException("Multiple SORTBY steps are not allowed. Sort multiple fields in a single step");
         }
-        sortKeys = sortBy.properties().stream()
+        sortKeys = properties.stream()
                 .map(property -> new TopRows.SortKey(names.key(property.name()), property.isDescending()))
                 .toList();
-        sortedRowsMax = sortBy.max() == 0 ? SORTED_ROWS_DEFAULT : sortBy.max();
+        sortedRowsMax = max == 0 ? SORTED_ROWS_DEFAULT : max;
     }
 
     /** Ends the open stage if it has a SORTBY or a LIMIT. */

@@ -3,23 +3,21 @@ package io.ringtail.search.aggregate;
 import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.ExpressionParser;
+import io.ringtail.search.query.QueryOptions;
+import io.ringtail.search.query.QueryParser;
+import io.ringtail.search.schema.IndexDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed words of FT.AGGREGATE behind the query. Their properties are not resolved yet: that needs the query, and
- * the query needs options that may be the last words. Nothing changes after {@link #parse}.
+ * Parses the words of FT.AGGREGATE. The clauses are planned last: that needs the query, and the query needs options
+ * that may be the last words. Confined to the thread that parses.
  */
 public final class AggregateRequest {
-    /** Reads the options that FT.AGGREGATE shares with FT.SEARCH. */
-    @FunctionalInterface
-    public interface SharedOptions {
-        /** Returns how many words the option at an index has, with its keyword, or 0 if there is no such option. */
-        int read(List<byte[]> words, int index);
-    }
 
     /** Each field of a LOAD and each reducer counts as a clause. */
     static final int CLAUSES_MAX = 2048;
@@ -27,7 +25,7 @@ public final class AggregateRequest {
     /** Of the words in one GROUPBY, SORTBY or REDUCE. */
     static final int ARGUMENTS_MAX = 128;
 
-    private final List<AggregateClause> clauses = new ArrayList<>();
+    private final List<Consumer<AggregatePlanner>> clauses = new ArrayList<>();
     private int clauseCount;
     private long expressionBytes;
     private boolean addsScores;
@@ -35,70 +33,62 @@ public final class AggregateRequest {
 
     private AggregateRequest() {}
 
-    /** Throws a SearchException if the words are malformed. */
-    public static AggregateRequest parse(List<byte[]> words, SharedOptions shared) {
+    /** Throws a SearchException if the words are malformed, or a property, a reducer or an expression is wrong. */
+    public static AggregatePlan plan(IndexDefinition definition, List<byte[]> all) {
         AggregateRequest request = new AggregateRequest();
-        ClauseWords rest = new ClauseWords(words);
-        while (rest.hasNext()) {
-            if (request.readClause(rest)) {
-                continue;
-            }
-            int count = shared.read(words, rest.index());
-            if (count == 0) {
-                throw new SearchException("Unknown argument `" + rest.name("FT.AGGREGATE") + "` at position "
-                        + rest.index() + " for <main>");
-            }
-            rest.skip(count);
+        QueryOptions options = new QueryOptions(definition);
+        ClauseWords words = new ClauseWords(all);
+        byte[] query = words.bytes("FT.AGGREGATE");
+        while (words.hasNext()) {
+            request.readClause(words, options);
         }
-        return request;
+        AggregatePlanner planner = new AggregatePlanner(QueryParser.parse(query, options), request.addsScores);
+        request.clauses.forEach(clause -> clause.accept(planner));
+        return planner.finish(request.cursor);
     }
 
-    /** Throws a SearchException if a property, a reducer or an expression is wrong. */
-    public AggregatePlan plan(AggregateSource source) {
-        return new AggregatePlanner(source, addsScores).plan(clauses, cursor);
-    }
-
-    private boolean readClause(ClauseWords words) {
+    private void readClause(ClauseWords words, QueryOptions options) {
         if (words.takes("LOAD")) {
             readLoad(words);
         } else if (words.takes("APPLY")) {
             byte[] expression = expression(words, "APPLY");
-            add(new AggregateClause.Apply(
-                    expression, words.takes("AS") ? words.name("AS") : new String(expression, StandardCharsets.UTF_8)));
+            String alias = words.takes("AS") ? words.name("AS") : new String(expression, StandardCharsets.UTF_8);
+            add(planner -> planner.addStep(expression, alias));
         } else if (words.takes("FILTER")) {
-            add(new AggregateClause.Filter(expression(words, "FILTER")));
+            byte[] expression = expression(words, "FILTER");
+            add(planner -> planner.addStep(expression, null));
         } else if (words.takes("GROUPBY")) {
             readGroupBy(words);
         } else if (words.takes("SORTBY")) {
             readSortBy(words);
         } else if (words.takes("LIMIT")) {
-            add(new AggregateClause.Limit(words.count("LIMIT"), words.count("LIMIT")));
+            TopRows.Window limit = new TopRows.Window(List.of(), words.count("LIMIT"), words.count("LIMIT"));
+            add(planner -> planner.addLimit(limit));
         } else if (words.takes("ADDSCORES")) {
             addsScores = true;
         } else if (words.takes("WITHCURSOR")) {
             cursor = readCursor(words);
         } else {
-            // The count is always exact, so these two change nothing.
-            return words.takes("WITHCOUNT") || words.takes("WITHOUTCOUNT");
+            options.read(words);
         }
-        return true;
     }
 
     private void readLoad(ClauseWords words) {
         if (words.takes("*")) {
-            add(new AggregateClause.LoadAll());
+            add(planner -> planner.names.loadAll());
             return;
         }
         ClauseWords fields = words.counted("LOAD", Integer.MAX_VALUE);
         while (fields.hasNext()) {
             String field = ClauseWords.withoutAt(fields.name("LOAD"));
-            add(new AggregateClause.Load(field, fields.takes("AS") ? fields.name("LOAD") : field));
+            String alias = fields.takes("AS") ? fields.name("LOAD") : field;
+            add(planner -> planner.names.load(field, alias));
         }
     }
 
     private void readGroupBy(ClauseWords words) {
         List<String> properties = words.counted("GROUPBY", ARGUMENTS_MAX).properties("GROUPBY");
-        List<AggregateClause.Reduce> reducers = new ArrayList<>();
+        List<AggregatePlanner.Reduce> reducers = new ArrayList<>();
         while (words.takes("REDUCE")) {
             countClause();
             String function = words.name("REDUCE");
@@ -106,23 +96,24 @@ public final class AggregateRequest {
             String alias = words.takes("AS")
                     ? words.name("AS")
                     : ("__generated_alias" + function + String.join(",", arguments)).toLowerCase(Locale.ROOT);
-            reducers.add(new AggregateClause.Reduce(function, arguments, alias));
+            reducers.add(new AggregatePlanner.Reduce(function, arguments, alias));
         }
-        add(new AggregateClause.GroupBy(properties, reducers));
+        add(planner -> planner.addGroups(properties, reducers));
     }
 
     private void readSortBy(ClauseWords words) {
         ClauseWords arguments = words.counted("SORTBY", ARGUMENTS_MAX);
-        List<AggregateClause.SortProperty> properties = new ArrayList<>();
+        List<AggregatePlanner.SortProperty> properties = new ArrayList<>();
         while (arguments.hasNext()) {
             String name = arguments.name("SORTBY");
             if (!name.startsWith("@")) {
                 throw new SearchException("MISSING ASC or DESC after sort field (" + name + ")");
             }
             boolean isDescending = !arguments.takes("ASC") && arguments.takes("DESC");
-            properties.add(new AggregateClause.SortProperty(name.substring(1), isDescending));
+            properties.add(new AggregatePlanner.SortProperty(name.substring(1), isDescending));
         }
-        add(new AggregateClause.SortBy(properties, words.takes("MAX") ? words.count("MAX") : 0));
+        int max = words.takes("MAX") ? words.count("MAX") : 0;
+        add(planner -> planner.addSort(properties, max));
     }
 
     private static CursorOptions readCursor(ClauseWords words) {
@@ -151,7 +142,7 @@ public final class AggregateRequest {
         return expression;
     }
 
-    private void add(AggregateClause clause) {
+    private void add(Consumer<AggregatePlanner> clause) {
         countClause();
         clauses.add(clause);
     }

@@ -1,9 +1,10 @@
 package io.ringtail.search.aggregate;
 
 import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.RowsReply;
 import io.ringtail.search.error.Allowance;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,43 +14,95 @@ import org.jspecify.annotations.Nullable;
  * are written. Confined to one thread at a time.
  */
 public final class AggregateResult {
-    private final RowLayout layout;
-    private final ArrayDeque<AggregateRow> rows;
+    private final AggregatePlan plan;
+    private final CursorOptions cursor;
+    private final ArrayDeque<AggregateRow> rows = new ArrayDeque<>();
 
     /**
      * The groups of the last GROUPBY, or else the matches of the query. As in Redis, FILTER and LIMIT do not lower it.
      */
-    private final long total;
+    private long total;
 
-    /** Null if all rows are here from the start. */
-    private final @Nullable RowStream stream;
+    /** Of the next {@link RowBatch}; null if there is none. */
+    private byte @Nullable [] start;
+
+    /** For each stage, how many rows of the batches have reached its window. */
+    private long[] counts;
 
     private int pageSize;
     private long bytes;
     private boolean isFirstPage = true;
     private boolean hasMore = true;
 
-    AggregateResult(
-            RowLayout layout, List<AggregateRow> rows, long total, CursorOptions cursor, @Nullable RowStream stream) {
-        this.stream = stream;
-        this.layout = layout;
-        this.rows = new ArrayDeque<>(rows);
-        this.total = total;
+    /** @param mayBeBatches whether the nodes were asked for a first batch */
+    public AggregateResult(AggregatePlan plan, List<byte[]> parts, boolean mayBeBatches, Allowance allowance) {
+        this.plan = plan;
+        cursor = Objects.requireNonNullElse(plan.cursor(), CursorOptions.DEFAULT);
         pageSize = cursor.count();
-        bytes = rows.stream().mapToLong(AggregateRow::heapBytes).sum();
+        start = mayBeBatches && plan.streams() ? new byte[0] : null;
+        counts = new long[plan.stages().size()];
+        add(parts, allowance);
+    }
+
+    public long idleMillisMax() {
+        return cursor.idleMillisMax();
     }
 
     /** The start of a batch that the next page needs, or null if the page can be written. */
     public byte @Nullable [] lacking(int count) {
-        return stream == null || rows.size() >= (count > 0 ? count : pageSize) ? null : stream.start();
+        return rows.size() >= (count > 0 ? count : pageSize) ? null : start;
     }
 
-    /** Takes the parts of that batch. */
+    /**
+     * Merges the parts, and runs the other stages. The rows stay counted in the allowance. A failure changes nothing.
+     *
+     * @param parts from {@link PartialAggregation} at nodes that have no match in common
+     */
     public void add(List<byte[]> parts, Allowance allowance) {
-        for (AggregateRow row : Objects.requireNonNull(stream).advance(parts, allowance)) {
-            rows.add(row);
-            bytes += row.heapBytes();
+        RowBudget budget = new RowBudget(allowance);
+        MergeableState<List<AggregateRow>> merged = plan.stages().getFirst().begin(start, budget);
+        long counted = merge(parts, merged, allowance);
+        List<AggregateRow> passed = merged.finish();
+        byte[] next = merged instanceof RowBatch batch ? batch.nextStart() : null;
+        long[] reached = counts.clone();
+        for (int i = 0; i < counts.length; i++) {
+            PipelineStage stage = plan.stages().get(i);
+            if (i > 0) {
+                allowance.checkTime();
+                RowBudget ofInput = budget;
+                budget = new RowBudget(allowance);
+                var collector = start == null ? stage.collector() : TopRows.Window.ALL;
+                passed = stage.run(passed, collector.apply(budget), budget.meter);
+                ofInput.release();
+            }
+            if (start != null && stage.collector() instanceof TopRows.Window window) {
+                // A window spans the batches.
+                long from = window.offset() - counts[i];
+                long to = window.count() == Integer.MAX_VALUE ? Long.MAX_VALUE : from + window.count();
+                reached[i] += passed.size();
+                next = passed.size() >= to ? null : next;
+                passed = passed.subList(Math.clamp(from, 0, passed.size()), Math.clamp(to, 0, passed.size()));
+            }
+            counted = stage.setsTotal() ? passed.size() : counted;
         }
+        total = counted;
+        counts = reached;
+        start = next;
+        rows.addAll(passed);
+        bytes += passed.stream().mapToLong(AggregateRow::heapBytes).sum();
+    }
+
+    /** Returns the count of matches. */
+    private static long merge(List<byte[]> parts, MergeableState<?> state, Allowance allowance) {
+        long matches = 0;
+        for (byte[] part : parts) {
+            AnswerReader in = new AnswerReader(part, allowance);
+            matches += in.varint();
+            in.require(matches >= 0);
+            state.merge(in);
+            in.requireEnd();
+        }
+        return matches;
     }
 
     public void writeAll(ReplyWriter reply) {
@@ -84,32 +137,8 @@ public final class AggregateResult {
     }
 
     private void write(ReplyWriter reply, long shownTotal, int count) {
-        Iterator<AggregateRow> page = rows.iterator();
-        if (reply.protocolVersion() == 2) {
-            reply.arrayHeader(1 + count);
-            reply.integer(shownTotal);
-            for (int i = 0; i < count; i++) {
-                layout.write(page.next(), reply);
-            }
-            return;
-        }
-        reply.mapHeader(5);
-        reply.simpleString("attributes");
-        reply.arrayHeader(0);
-        reply.simpleString("format");
-        reply.simpleString("STRING");
-        reply.simpleString("results");
-        reply.arrayHeader(count);
-        for (int i = 0; i < count; i++) {
-            reply.mapHeader(2);
-            reply.simpleString("extra_attributes");
-            layout.write(page.next(), reply);
-            reply.simpleString("values");
-            reply.arrayHeader(0);
-        }
-        reply.simpleString("total_results");
-        reply.integer(shownTotal);
-        reply.simpleString("warning");
-        reply.arrayHeader(0);
+        RowsReply<AggregateRow> frame = new RowsReply<>();
+        frame.addPart("extra_attributes", row -> plan.layout().write(row, reply));
+        frame.write(reply, shownTotal, rows.stream().limit(count).toList());
     }
 }

@@ -1,5 +1,7 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.expression.Datum;
 import java.util.Arrays;
 
@@ -10,6 +12,7 @@ import java.util.Arrays;
  */
 final class AggregateRow {
     static final byte[] NO_ID = new byte[0];
+    static final int COLUMNS_MAX = 4096;
     private static final int OVERHEAD_BYTES = 96;
 
     /** Unsigned. */
@@ -72,5 +75,17 @@ final class AggregateRow {
             bytes += value.heapBytes();
         }
         return bytes;
+    }
+
+    void write(AnswerWriter out) {
+        out.integer(sequence);
+        out.packed(id);
+        out.data(Arrays.asList(values));
+    }
+
+    static AggregateRow read(AnswerReader in) {
+        AggregateRow row = new AggregateRow(in.integer(), in.packed(), in.data().toArray(Datum[]::new));
+        in.require(row.values.length <= COLUMNS_MAX);
+        return row;
     }
 }

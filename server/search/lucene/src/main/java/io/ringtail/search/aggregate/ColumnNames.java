@@ -1,7 +1,11 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.content.Selection;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.KeyCondition;
+import io.ringtail.search.query.ParsedQuery;
+import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.schema.SchemaField;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,11 +19,10 @@ import org.jspecify.annotations.Nullable;
  * begins new columns, and the document is out of reach from there on. Confined to the thread that plans.
  */
 final class ColumnNames {
-    static final int COLUMNS_MAX = 4096;
     private static final String SCORE_PROPERTY = "__score";
-    private static final String WHOLE_JSON = "$";
 
-    private final AggregateSource source;
+    private final ParsedQuery query;
+    private final IndexDefinition definition;
     private final Map<Integer, ColumnOrigin> origins = new LinkedHashMap<>();
     private final Set<String> paths = new LinkedHashSet<>();
     private final Map<String, Integer> columns = new HashMap<>();
@@ -28,11 +31,10 @@ final class ColumnNames {
     private boolean loadsAll;
     private boolean isGrouped;
 
-    ColumnNames(AggregateSource source, boolean addsScores) {
-        this.source = source;
-        for (String name : source.distanceNames()) {
-            load(name, name);
-        }
+    ColumnNames(ParsedQuery query, boolean addsScores) {
+        this.query = query;
+        definition = query.options().definition();
+        query.distances().forEach(distance -> load(distance.name(), distance.name()));
         if (addsScores) {
             origins.put(target(SCORE_PROPERTY), ColumnOrigin.Builtin.SCORE);
         }
@@ -55,8 +57,8 @@ final class ColumnNames {
 
     void loadAll() {
         requireDocuments();
-        if (source.isOnJson()) {
-            load(WHOLE_JSON, WHOLE_JSON);
+        if (definition.isOnJson()) {
+            load(Selection.ROOT_PATH, Selection.ROOT_PATH);
         } else if (!loadsAll) {
             allFieldsColumn = nextColumn();
             origins.put(allFieldsColumn, ColumnOrigin.Builtin.ALL_FIELDS);
@@ -66,13 +68,13 @@ final class ColumnNames {
 
     /** For APPLY and FILTER. As in Redis, they see a field of the schema only if it is sortable or was loaded. */
     int operand(String name) {
-        AggregateSource.Attribute attribute = source.attribute(name);
-        return resolve(name, attribute != null && attribute.isSortable(), "pipeline");
+        SchemaField attribute = definition.field(name);
+        return resolve(name, attribute != null && attribute.has(SchemaField.Flag.SORTABLE), "pipeline");
     }
 
     /** For GROUPBY, REDUCE and SORTBY, which load any field of the schema. */
     int key(String name) {
-        return resolve(name, source.attribute(name) != null, "schema");
+        return resolve(name, definition.field(name) != null, "schema");
     }
 
     /** The column that a step writes. It is new unless the name is in use. */
@@ -93,7 +95,7 @@ final class ColumnNames {
     }
 
     RowLoader loader() {
-        return new RowLoader(source.isOnJson(), origins, List.copyOf(paths));
+        return RowLoader.of(definition.isOnJson(), origins, List.copyOf(paths));
     }
 
     /** Of the rows behind the last step so far. */
@@ -113,9 +115,9 @@ final class ColumnNames {
         if (origin == null) {
             throw new SearchException("Property `" + name + "` not loaded nor in " + searched);
         }
-        AggregateSource.Attribute attribute = source.attribute(name);
+        SchemaField attribute = definition.field(name);
         if (attribute != null && attribute.isFolded() && !loadsAll) {
-            origin = new ColumnOrigin.Stored(name, attribute.identifier(), false, true);
+            origin = new ColumnOrigin.Stored(attribute.identifier(), attribute, true);
         }
         int column = target(name);
         origins.put(column, origin);
@@ -126,28 +128,28 @@ final class ColumnNames {
         if (field.equals(KeyCondition.KEY_PROPERTY)) {
             return ColumnOrigin.Builtin.KEY;
         }
-        if (source.distanceNames().contains(field)) {
-            return new ColumnOrigin.Distance(source.distanceNames().indexOf(field));
+        if (query.indexOfDistance(field) >= 0) {
+            return new ColumnOrigin.Distance(query.indexOfDistance(field));
         }
-        AggregateSource.Attribute attribute = source.attribute(field);
+        SchemaField attribute = definition.field(field);
         if (attribute != null) {
-            return new ColumnOrigin.Stored(field, attribute.identifier(), attribute.isNumeric(), false);
+            return new ColumnOrigin.Stored(attribute.identifier(), attribute, false);
         }
         if (field.equals(SCORE_PROPERTY) && origins.containsValue(ColumnOrigin.Builtin.SCORE)) {
             return ColumnOrigin.Builtin.SCORE;
         }
-        if (source.isOnJson()) {
-            if (!field.startsWith(WHOLE_JSON)) {
+        if (definition.isOnJson()) {
+            if (!field.startsWith(Selection.ROOT_PATH)) {
                 return null;
             }
             paths.add(field);
         }
-        return new ColumnOrigin.Stored(field, field, false, false);
+        return new ColumnOrigin.Stored(field, null, false);
     }
 
     private int nextColumn() {
-        if (width == COLUMNS_MAX) {
-            throw new SearchException("A row may have at most " + COLUMNS_MAX + " properties");
+        if (width == AggregateRow.COLUMNS_MAX) {
+            throw new SearchException("A row may have at most " + AggregateRow.COLUMNS_MAX + " properties");
         }
         return width++;
     }

@@ -1,5 +1,8 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.schema.SchemaField;
+import org.jspecify.annotations.Nullable;
+
 /** Where the value of a column comes from before the first step runs. Immutable. */
 sealed interface ColumnOrigin {
     enum Builtin implements ColumnOrigin {
@@ -12,6 +15,6 @@ sealed interface ColumnOrigin {
     /** @param index among the distances that the query yields */
     record Distance(int index) implements ColumnOrigin {}
 
-    /** A field of a hash or a JSON path, with the name that the request has for it. */
-    record Stored(String name, String identifier, boolean isNumeric, boolean isFolded) implements ColumnOrigin {}
+    /** A field of a hash or a JSON path, which may be a field of the schema. */
+    record Stored(String identifier, @Nullable SchemaField field, boolean isFolded) implements ColumnOrigin {}
 }

@@ -1,5 +1,7 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.expression.Datum;
 import java.util.TreeSet;
 
@@ -32,15 +34,15 @@ final class DistinctSketch implements MergeableState<Datum> {
     }
 
     @Override
-    public void write(PartialWriter out) {
-        out.count(smallest.size());
-        smallest.forEach(out::count);
+    public void write(AnswerWriter out) {
+        out.varint(smallest.size());
+        smallest.forEach(out::varint);
     }
 
     @Override
-    public void merge(PartialReader in) {
+    public void merge(AnswerReader in) {
         for (int left = in.size(); left > 0; left--) {
-            include(in.count());
+            include(in.varint());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
 import java.nio.ByteBuffer;
@@ -114,18 +116,18 @@ final class GroupTable implements MergeableState<List<AggregateRow>> {
     }
 
     @Override
-    public void write(PartialWriter out) {
-        out.count(buckets.size());
+    public void write(AnswerWriter out) {
+        out.varint(buckets.size());
         buckets.forEach((key, bucket) -> {
-            out.row(bucket.first.with(key.toArray(NO_VALUES)));
+            bucket.first.with(key.toArray(NO_VALUES)).write(out);
             bucket.states.forEach(state -> state.write(out));
         });
     }
 
     @Override
-    public void merge(PartialReader in) {
+    public void merge(AnswerReader in) {
         for (int left = in.size(); left > 0; left--) {
-            AggregateRow key = in.row();
+            AggregateRow key = AggregateRow.read(in);
             in.require(key.values().length == keyColumns.size());
             bucket(Arrays.asList(key.values()), key).states.forEach(state -> state.merge(in));
         }

@@ -1,5 +1,8 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
+
 /**
  * What a step or a reducer remembers of the rows that it has seen. Merging the states of several nodes gives the state
  * that one node would have after all of their rows. Confined to the thread that runs the request.
@@ -14,10 +17,10 @@ interface MergeableState<R> {
         return false;
     }
 
-    void write(PartialWriter out);
+    void write(AnswerWriter out);
 
     /** Adds what a state of the same step or reducer has written. */
-    void merge(PartialReader in);
+    void merge(AnswerReader in);
 
     /** The last call. */
     R finish();

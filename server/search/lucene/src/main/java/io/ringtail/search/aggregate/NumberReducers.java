@@ -1,9 +1,10 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
 import java.util.Arrays;
-import java.util.function.ToDoubleFunction;
 
 /**
  * The states of the reducers that count rows or compute with numbers. They skip each value that neither is a number
@@ -11,6 +12,13 @@ import java.util.function.ToDoubleFunction;
  */
 final class NumberReducers {
     private NumberReducers() {}
+
+    enum Figure {
+        SUM,
+        MIN,
+        MAX,
+        AVG
+    }
 
     /** COUNT. */
     static final class RowCount implements MergeableState<Datum> {
@@ -22,13 +30,13 @@ final class NumberReducers {
         }
 
         @Override
-        public void write(PartialWriter out) {
-            out.count(count);
+        public void write(AnswerWriter out) {
+            out.varint(count);
         }
 
         @Override
-        public void merge(PartialReader in) {
-            count += in.count();
+        public void merge(AnswerReader in) {
+            count += in.varint();
         }
 
         @Override
@@ -40,31 +48,15 @@ final class NumberReducers {
     /** SUM, MIN, MAX and AVG. As in Redis Stack, each is 0 for a group without numbers. */
     static final class NumberSummary implements MergeableState<Datum> {
         private final int column;
-        private final ToDoubleFunction<NumberSummary> result;
+        private final Figure figure;
         private long count;
         private double sum;
         private double min = Double.POSITIVE_INFINITY;
         private double max = Double.NEGATIVE_INFINITY;
 
-        NumberSummary(int column, ToDoubleFunction<NumberSummary> result) {
+        NumberSummary(int column, Figure figure) {
             this.column = column;
-            this.result = result;
-        }
-
-        double sum() {
-            return sum;
-        }
-
-        double min() {
-            return min;
-        }
-
-        double max() {
-            return max;
-        }
-
-        double average() {
-            return sum / count;
+            this.figure = figure;
         }
 
         @Override
@@ -76,16 +68,16 @@ final class NumberReducers {
         }
 
         @Override
-        public void write(PartialWriter out) {
-            out.count(count);
+        public void write(AnswerWriter out) {
+            out.varint(count);
             out.number(sum);
             out.number(min);
             out.number(max);
         }
 
         @Override
-        public void merge(PartialReader in) {
-            include(in.count(), in.number(), in.number(), in.number());
+        public void merge(AnswerReader in) {
+            include(in.varint(), in.number(), in.number(), in.number());
         }
 
         private void include(long otherCount, double otherSum, double otherMin, double otherMax) {
@@ -97,7 +89,13 @@ final class NumberReducers {
 
         @Override
         public Datum finish() {
-            return Datum.of(count == 0 ? 0 : result.applyAsDouble(this));
+            double result = switch (figure) {
+                case SUM -> sum;
+                case MIN -> min;
+                case MAX -> max;
+                case AVG -> sum / count;
+            };
+            return Datum.of(count == 0 ? 0 : result);
         }
     }
 
@@ -125,15 +123,15 @@ final class NumberReducers {
         }
 
         @Override
-        public void write(PartialWriter out) {
-            out.count(count);
+        public void write(AnswerWriter out) {
+            out.varint(count);
             out.number(mean);
             out.number(squares);
         }
 
         @Override
-        public void merge(PartialReader in) {
-            include(in.count(), in.number(), in.number());
+        public void merge(AnswerReader in) {
+            include(in.varint(), in.number(), in.number());
         }
 
         private void include(long otherCount, double otherMean, double otherSquares) {
@@ -177,15 +175,15 @@ final class NumberReducers {
         }
 
         @Override
-        public void write(PartialWriter out) {
-            out.count(count);
+        public void write(AnswerWriter out) {
+            out.varint(count);
             for (int i = 0; i < count; i++) {
                 out.number(numbers[i]);
             }
         }
 
         @Override
-        public void merge(PartialReader in) {
+        public void merge(AnswerReader in) {
             for (int left = in.size(); left > 0; left--) {
                 include(in.number());
             }

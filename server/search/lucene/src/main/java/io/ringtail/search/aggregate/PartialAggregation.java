@@ -1,23 +1,29 @@
 package io.ringtail.search.aggregate;
 
-import io.ringtail.search.content.Content;
-import io.ringtail.search.content.DocumentId;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.Datum;
-import io.ringtail.search.expression.WorkMeter;
+import io.ringtail.search.match.FieldColumns;
+import io.ringtail.search.match.Hit;
+import io.ringtail.search.match.HitLoader;
+import io.ringtail.search.match.Matches;
+import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The part of an aggregation that one node runs. The caller offers each match once, in any order, and then takes the
- * bytes. Confined to the thread that runs the request.
- */
+/** The part of an aggregation that one node runs. Confined to the thread that runs the request. */
 public final class PartialAggregation {
+    /** Bounds the time of a batch whose FILTER keeps few rows. */
+    private static final int BATCH_MATCHES_MAX = 1 << 16;
+
+    /** Each batch runs the query. So a batch that stays empty goes on over one in so many of all matches. */
+    private static final int BATCH_SHARE = 8;
+
+    private static final int PAGE_MATCHES = 4096;
+
     private final RowLoader loader;
     private final PipelineStage stage;
-    private final Allowance allowance;
-    private final WorkMeter meter;
     private final RowBudget budget;
     private final MergeableState<List<AggregateRow>> state;
 
@@ -26,16 +32,12 @@ public final class PartialAggregation {
 
     private long matches;
 
-    /** @param batchStart null unless the part is a batch of a cursor */
-    PartialAggregation(RowLoader loader, PipelineStage stage, byte @Nullable [] batchStart, Allowance allowance) {
-        this.loader = loader;
-        this.stage = stage;
-        this.allowance = allowance;
-        meter = new WorkMeter(allowance);
-        budget = new RowBudget(allowance, meter);
-        state = batchStart == null
-                ? stage.collector().apply(budget)
-                : new RowBatch((TopRows.Window) stage.collector(), batchStart, budget);
+    /** @param batchStart null if a cursor gets all its rows at once */
+    public PartialAggregation(AggregatePlan plan, byte @Nullable [] batchStart, Allowance allowance) {
+        loader = plan.loader();
+        stage = plan.stages().getFirst();
+        budget = new RowBudget(allowance);
+        state = stage.begin(plan.streams() ? batchStart : null, budget);
         if (stage.collector() instanceof TopRows.Window window) {
             window.keys().forEach(key -> sortColumns.set(key.column()));
         }
@@ -44,46 +46,55 @@ public final class PartialAggregation {
         }
     }
 
-    /** Null unless the part is a batch without SORTBY. That takes the matches behind this id, by their ids. */
-    public byte @Nullable [] startId() {
-        return state instanceof RowBatch batch
-                        && stage.collector() instanceof TopRows.Window window
-                        && window.keys().isEmpty()
-                ? batch.startId()
-                : null;
-    }
-
-    /** Whether such a batch takes no later ids. */
-    public boolean isFull() {
-        return ((RowBatch) state).hasEnd();
-    }
-
-    /**
-     * Ends such a batch.
-     *
-     * @param lastId of the matches that the caller had; null if no match lies behind them
-     */
-    public void endBatch(long allMatches, byte @Nullable [] lastId) {
-        matches = allMatches;
-        if (lastId != null) {
-            ((RowBatch) state).endAt(new AggregateRow(0, lastId, new Datum[0]));
-        }
-    }
-
-    /** Like {@link #add}, without reading the key. Returns false, and does nothing, if the key is needed. */
-    public boolean maybeAddIndexed(
-            byte[] id, long writtenHlc, IndexedValues indexed, double score, double[] distances) {
-        Datum[] keys =
-                sortColumns.isEmpty() ? null : loader.loadIndexed(sortColumns::get, id, indexed, score, distances);
-        if (keys == null || !state.drops(new AggregateRow(writtenHlc, id, keys))) {
-            Datum[] values = loader.loadIndexed(_ -> true, id, indexed, score, distances);
-            if (values == null) {
-                return false;
+    /** Runs the first stage on the matches. It reads a key only if the index lacks a value that is needed. */
+    public void addAll(Matches all, FieldColumns columns, HitLoader keys) throws IOException {
+        Matches.HitConsumer feed = hit -> {
+            if (!maybeSkip(hit.writtenHlc())
+                    && !maybeAddIndexed(hit, all.distances(hit), columns)
+                    && keys.load(hit) instanceof HitLoader.Loaded row) {
+                add(loader.load(hit, row.distances(), row.content()));
             }
-            stage.feed(new AggregateRow(writtenHlc, id, values), state, meter);
+        };
+        if (state instanceof RowBatch batch && batch.startId() instanceof byte[] startId) {
+            fill(batch, startId, all, feed);
+        } else {
+            all.forEach(feed);
         }
-        matches++;
-        return true;
+    }
+
+    private void fill(RowBatch batch, byte[] startId, Matches all, Matches.HitConsumer feed) throws IOException {
+        byte[] lastId = startId;
+        for (int offered = PAGE_MATCHES; !batch.hasEnd(); offered += PAGE_MATCHES) {
+            Matches.Page page = all.behind(lastId, PAGE_MATCHES);
+            List<Hit> hits = page.hits();
+            for (int i = 0; i < hits.size() && !batch.hasEnd(); i++) {
+                feed.accept(hits.get(i));
+            }
+            all.release(page);
+            matches = page.total();
+            if (hits.size() < PAGE_MATCHES) {
+                return;
+            }
+            lastId = hits.getLast().id();
+            if (offered >= Math.min(BATCH_MATCHES_MAX, matches / BATCH_SHARE)) {
+                batch.endAt(new AggregateRow(0, lastId, new Datum[0]));
+            }
+        }
+    }
+
+    /** Returns false, and does nothing, if the key is needed. */
+    private boolean maybeAddIndexed(Hit hit, double[] distances, FieldColumns columns) throws IOException {
+        AggregateRow keys =
+                sortColumns.isEmpty() ? null : loader.loadIndexed(hit, distances, columns, sortColumns::get);
+        if (keys != null && state.drops(keys)) {
+            matches++;
+            return true;
+        }
+        AggregateRow row = loader.loadIndexed(hit, distances, columns, _ -> true);
+        if (row != null) {
+            add(row);
+        }
+        return row != null;
     }
 
     /**
@@ -91,33 +102,26 @@ public final class PartialAggregation {
      * the match and adds it. So a LIMIT without a SORTBY reads few documents. To stop at the first rows instead would
      * give pages that overlap, and a wrong count.
      */
-    public boolean maybeSkip(long writtenHlc) {
+    boolean maybeSkip(long writtenHlc) {
         if (!(state instanceof TopRows top && top.excludes(writtenHlc))) {
             return false;
         }
         matches++;
-        meter.spend(Long.BYTES);
+        budget.spend(Long.BYTES);
         return true;
     }
 
-    /**
-     * @param id as {@link DocumentId} makes it; nobody changes the array afterwards
-     * @param writtenHlc orders the rows where no step does
-     * @param values what the plan's selection names
-     * @param distances one for each of {@link AggregateSource#distanceNames}, or NaN where the match has none
-     */
-    public void add(byte[] id, long writtenHlc, List<Content.Value> values, double score, double[] distances) {
+    void add(AggregateRow row) {
         matches++;
-        stage.feed(new AggregateRow(writtenHlc, id, loader.load(id, values, score, distances)), state, meter);
+        stage.feed(row, state, budget.meter);
     }
 
     /** The last call. It returns the count of matches and the state of the stage. Only these bytes stay counted. */
     public byte[] finish() {
-        PartialWriter out = new PartialWriter(budget);
-        out.count(matches);
+        AnswerWriter out = new AnswerWriter(budget.allowance);
+        out.varint(matches);
         state.write(out);
-        allowance.take(out.size());
-        byte[] bytes = out.toBytes();
+        byte[] bytes = out.finish();
         budget.release();
         return bytes;
     }

@@ -6,6 +6,7 @@ import io.ringtail.search.expression.ExpressionNode;
 import io.ringtail.search.expression.WorkMeter;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stretch of a pipeline: any APPLY and FILTER steps, which see one row at a time, and then one step that must see all
@@ -19,6 +20,23 @@ record PipelineStage(
     /** @param column that an APPLY writes, or {@link #FILTER} */
     record RowStep(ExpressionNode expression, int column) {
         static final int FILTER = -1;
+    }
+
+    /** @param batchStart null unless the state is to be a batch of a cursor */
+    MergeableState<List<AggregateRow>> begin(byte @Nullable [] batchStart, RowBudget budget) {
+        return batchStart == null
+                ? collector.apply(budget)
+                : new RowBatch((TopRows.Window) collector, batchStart, budget);
+    }
+
+    List<AggregateRow> run(List<AggregateRow> input, MergeableState<List<AggregateRow>> state, WorkMeter meter) {
+        long sequence = 0;
+        for (AggregateRow row : input) {
+            // The input stays in memory until the stage ends. The copy keeps it from holding what APPLY computes.
+            Datum[] copy = row.values().clone();
+            feed(new AggregateRow(sequence++, AggregateRow.NO_ID, copy), state, meter);
+        }
+        return state.finish();
     }
 
     /** Runs the steps on a row, and adds the row to the state unless a FILTER drops the row. */

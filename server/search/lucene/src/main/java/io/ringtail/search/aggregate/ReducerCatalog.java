@@ -6,28 +6,27 @@ import io.ringtail.search.expression.Datum;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 
-/** Finds a reducer by its name, and checks its arguments. Confined to the thread that plans. */
+/**
+ * Finds a reducer by its name, and checks its arguments. Confined to the thread that plans.
+ *
+ * @param columns gives the column of a property, or throws a SearchException
+ */
 record ReducerCatalog(String function, List<String> arguments, ToIntFunction<String> columns) {
     static final int SAMPLE_SIZE_MAX = 1000;
 
-    /** @param columns gives the column of a property, or throws a SearchException */
-    static Reducer resolve(AggregateClause.Reduce clause, ToIntFunction<String> columns) {
-        return new ReducerCatalog(clause.function(), clause.arguments(), columns).reducer();
-    }
-
-    private Reducer reducer() {
-        return switch (function.toUpperCase(Locale.ROOT)) {
+    Reducer reducer() {
+        String name = function.toUpperCase(Locale.ROOT);
+        return switch (name) {
             case "COUNT" -> {
                 requireArguments(0, 0);
                 yield _ -> new NumberReducers.RowCount();
             }
-            case "SUM" -> summary(NumberReducers.NumberSummary::sum);
-            case "MIN" -> summary(NumberReducers.NumberSummary::min);
-            case "MAX" -> summary(NumberReducers.NumberSummary::max);
-            case "AVG" -> summary(NumberReducers.NumberSummary::average);
+            case "SUM", "MIN", "MAX", "AVG" -> {
+                int column = column(1, 1);
+                yield _ -> new NumberReducers.NumberSummary(column, NumberReducers.Figure.valueOf(name));
+            }
             case "STDDEV" -> {
                 int column = column(1, 1);
                 yield _ -> new NumberReducers.Deviation(column);
@@ -51,11 +50,6 @@ record ReducerCatalog(String function, List<String> arguments, ToIntFunction<Str
         };
     }
 
-    private Reducer summary(ToDoubleFunction<NumberReducers.NumberSummary> result) {
-        int column = column(1, 1);
-        return _ -> new NumberReducers.NumberSummary(column, result);
-    }
-
     /** A third argument is the resolution of Redis' estimate. It has no effect on an exact quantile. */
     private Reducer quantile() {
         int column = column(2, 3);
@@ -69,7 +63,7 @@ record ReducerCatalog(String function, List<String> arguments, ToIntFunction<Str
     private Reducer firstValue() {
         int column = column(1, 4);
         if (arguments.size() == 1) {
-            return budget -> new ValueReducers.FirstValue(column, null, budget);
+            return ValueReducers.firstValue(column, null);
         }
         boolean isDescending = arguments.size() == 4 && arguments.get(3).equalsIgnoreCase("DESC");
         boolean isAscending = arguments.size() == 3 || arguments.getLast().equalsIgnoreCase("ASC");
@@ -77,7 +71,7 @@ record ReducerCatalog(String function, List<String> arguments, ToIntFunction<Str
             throw ClauseWords.badArguments(function, "Expected property [BY property [ASC|DESC]]");
         }
         TopRows.SortKey by = new TopRows.SortKey(columns.applyAsInt(arguments.get(2)), isDescending);
-        return budget -> new ValueReducers.FirstValue(column, by, budget);
+        return ValueReducers.firstValue(column, by);
     }
 
     private Reducer randomSample() {
@@ -86,7 +80,7 @@ record ReducerCatalog(String function, List<String> arguments, ToIntFunction<Str
         if (!(size >= 0 && size <= SAMPLE_SIZE_MAX && size == Math.rint(size))) {
             throw ClauseWords.badArguments(function, "The sample size must be between 0 and " + SAMPLE_SIZE_MAX);
         }
-        return budget -> new ValueReducers.RandomSample(column, (int) size, budget);
+        return ValueReducers.randomSample(column, (int) size);
     }
 
     /** Checks the number of arguments, and resolves the first one. */

@@ -1,5 +1,7 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.expression.Datum;
 import java.util.List;
 import java.util.TreeSet;
@@ -24,12 +26,13 @@ final class RowBatch implements MergeableState<List<AggregateRow>> {
     RowBatch(TopRows.Window window, byte[] start, RowBudget budget) {
         this.window = window;
         this.budget = budget;
-        this.start = start.length == 0 ? null : new PartialReader(start, budget).row();
+        this.start = start.length == 0 ? null : AggregateRow.read(new AnswerReader(start, budget.allowance));
         rows = new TreeSet<>(window::compareStably);
     }
 
-    byte[] startId() {
-        return start == null ? AggregateRow.NO_ID : start.id();
+    /** Null if the batch has a SORTBY. Otherwise it takes the matches behind this id, by their ids. */
+    byte @Nullable [] startId() {
+        return !window.keys().isEmpty() ? null : start == null ? AggregateRow.NO_ID : start.id();
     }
 
     boolean hasEnd() {
@@ -41,9 +44,9 @@ final class RowBatch implements MergeableState<List<AggregateRow>> {
         if (end == null) {
             return null;
         }
-        PartialWriter out = new PartialWriter(budget);
-        out.row(end);
-        return out.toBytes();
+        AnswerWriter out = new AnswerWriter(budget.allowance);
+        end.write(out);
+        return out.finish();
     }
 
     @Override
@@ -81,22 +84,22 @@ final class RowBatch implements MergeableState<List<AggregateRow>> {
     }
 
     @Override
-    public void write(PartialWriter out) {
-        out.count(end == null ? 0 : 1);
+    public void write(AnswerWriter out) {
+        out.flag(end != null);
         if (end != null) {
-            out.row(end);
+            end.write(out);
         }
-        out.count(rows.size());
-        rows.forEach(out::row);
+        out.varint(rows.size());
+        rows.forEach(row -> row.write(out));
     }
 
     @Override
-    public void merge(PartialReader in) {
-        if (in.count() > 0) {
-            endAt(in.row());
+    public void merge(AnswerReader in) {
+        if (in.flag()) {
+            endAt(AggregateRow.read(in));
         }
         for (int left = in.size(); left > 0; left--) {
-            add(in.row());
+            add(AggregateRow.read(in));
         }
     }
 

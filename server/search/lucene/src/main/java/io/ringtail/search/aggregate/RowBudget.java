@@ -8,13 +8,13 @@ import io.ringtail.search.expression.WorkMeter;
  * call, when the next step has consumed the rows. Confined to the thread that runs the request.
  */
 final class RowBudget {
-    private final Allowance allowance;
-    private final WorkMeter meter;
+    final Allowance allowance;
+    final WorkMeter meter;
     private long keptBytes;
 
-    RowBudget(Allowance allowance, WorkMeter meter) {
+    RowBudget(Allowance allowance) {
         this.allowance = allowance;
-        this.meter = meter;
+        meter = new WorkMeter(allowance);
     }
 
     /** A negative number gives memory back. Throws if there is no room. */

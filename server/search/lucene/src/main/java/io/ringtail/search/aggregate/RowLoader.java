@@ -5,125 +5,95 @@ import io.ringtail.search.content.DocumentId;
 import io.ringtail.search.content.Selection;
 import io.ringtail.search.expression.Datum;
 import io.ringtail.search.expression.JsonMatches;
+import io.ringtail.search.match.FieldColumns;
+import io.ringtail.search.match.Hit;
+import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.LowerCase;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a match of the query into the row that enters the pipeline. Immutable. */
-final class RowLoader {
-    private final boolean isOnJson;
-    private final Map<Integer, ColumnOrigin> origins;
-
-    /** The same by column. */
-    private final @Nullable ColumnOrigin[] byColumn;
-
-    private final List<String> paths;
-    private final int width;
-    private final Selection selection;
-
-    /** The selected fields or paths. */
-    private final Set<String> identifiers = new LinkedHashSet<>();
-
-    RowLoader(boolean isOnJson, Map<Integer, ColumnOrigin> origins, List<String> paths) {
-        this.isOnJson = isOnJson;
-        this.origins = Map.copyOf(origins);
-        this.paths = paths;
-        width = origins.isEmpty() ? 0 : Collections.max(origins.keySet()) + 1;
-        byColumn = new ColumnOrigin[width];
-        origins.forEach((column, origin) -> byColumn[column] = origin);
-        for (ColumnOrigin origin : origins.values()) {
+/**
+ * Turns a match of the query into the row that enters the pipeline. Immutable.
+ *
+ * @param origins by column; null for a column that begins without a value
+ * @param selection what must be read of a key
+ * @param paths the JSON paths that the request names beyond the schema. Their syntax is not checked here
+ */
+public record RowLoader(
+        boolean isOnJson, List<@Nullable ColumnOrigin> origins, Selection selection, List<String> paths) {
+    static RowLoader of(boolean isOnJson, Map<Integer, ColumnOrigin> origins, List<String> paths) {
+        @Nullable
+        ColumnOrigin[] byColumn = new ColumnOrigin[origins.isEmpty() ? 0 : Collections.max(origins.keySet()) + 1];
+        List<String> identifiers = new ArrayList<>();
+        origins.forEach((column, origin) -> {
+            byColumn[column] = origin;
             if (origin instanceof ColumnOrigin.Stored stored) {
                 identifiers.add(stored.identifier());
             }
-        }
-        boolean isWhole = isOnJson ? identifiers.contains("$") : origins.containsValue(ColumnOrigin.Builtin.ALL_FIELDS);
-        selection = new Selection(
-                isWhole,
-                identifiers.stream()
-                        .filter(name -> !isWhole || (isOnJson && !name.equals("$")))
-                        .toList());
-    }
-
-    Selection selection() {
-        return selection;
-    }
-
-    List<String> paths() {
-        return paths;
-    }
-
-    boolean needsScores() {
-        return origins.containsValue(ColumnOrigin.Builtin.SCORE);
-    }
-
-    Datum[] load(byte[] id, List<Content.Value> fields, double score, double[] distances) {
-        Map<String, Datum> stored = selected(fields);
-        Datum[] values = new Datum[width];
-        Arrays.setAll(values, column -> switch (byColumn[column]) {
-            case ColumnOrigin.Builtin.ALL_FIELDS -> namesAndValues(fields);
-            case ColumnOrigin.Stored field ->
-                convert(stored.getOrDefault(field.identifier(), Datum.Absent.MISSING), field);
-            case null, default -> ofMatch(byColumn[column], id, score, distances);
         });
-        return values;
+        boolean hasAllFields = origins.containsValue(ColumnOrigin.Builtin.ALL_FIELDS);
+        Selection selection = hasAllFields ? new Selection(true, List.of()) : Selection.of(isOnJson, identifiers);
+        return new RowLoader(isOnJson, Arrays.asList(byColumn), selection, paths);
+    }
+
+    public boolean needsScores() {
+        return origins.contains(ColumnOrigin.Builtin.SCORE);
+    }
+
+    AggregateRow load(Hit hit, double[] distances, Content content) {
+        Map<String, byte[]> stored = content.byName();
+        Datum[] values = new Datum[origins.size()];
+        Arrays.setAll(values, column -> switch (origins.get(column)) {
+            case ColumnOrigin.Builtin.ALL_FIELDS -> namesAndValues(content.values());
+            case ColumnOrigin.Stored field -> convert(stored.get(field.identifier()), field);
+            case null, default -> ofMatch(origins.get(column), hit, distances);
+        });
+        return new AggregateRow(hit.writtenHlc(), hit.id(), values);
     }
 
     /** Loads some columns without the key, and leaves the others missing. Null if the index lacks one of them. */
-    Datum @Nullable [] loadIndexed(
-            IntPredicate isWanted, byte[] id, IndexedValues indexed, double score, double[] distances) {
-        Datum[] values = new Datum[width];
-        for (int column = 0; column < width; column++) {
-            ColumnOrigin origin = isWanted.test(column) ? byColumn[column] : null;
-            Datum value = origin instanceof ColumnOrigin.Stored field
-                    ? indexed.value(field.name(), field.isFolded())
-                    : ofMatch(origin, id, score, distances);
+    @Nullable
+    AggregateRow loadIndexed(Hit hit, double[] distances, FieldColumns indexed, IntPredicate isWanted)
+            throws IOException {
+        Datum[] values = new Datum[origins.size()];
+        for (int column = 0; column < values.length; column++) {
+            ColumnOrigin origin = isWanted.test(column) ? origins.get(column) : null;
+            Datum value = origin instanceof ColumnOrigin.Stored stored
+                    ? indexed.value(hit, stored.field(), stored.isFolded())
+                    : ofMatch(origin, hit, distances);
             if (value == null || origin == ColumnOrigin.Builtin.ALL_FIELDS) {
                 return null;
             }
             values[column] = value;
         }
-        return values;
+        return new AggregateRow(hit.writtenHlc(), hit.id(), values);
     }
 
-    private static Datum ofMatch(@Nullable ColumnOrigin origin, byte[] id, double score, double[] distances) {
+    private static Datum ofMatch(@Nullable ColumnOrigin origin, Hit hit, double[] distances) {
         if (origin instanceof ColumnOrigin.Distance(int index) && !Double.isNaN(distances[index])) {
             return Datum.of(distances[index]);
         }
         if (origin == ColumnOrigin.Builtin.KEY) {
-            return Datum.of(DocumentId.key(id));
+            return Datum.of(DocumentId.key(hit.id()));
         }
-        return origin == ColumnOrigin.Builtin.SCORE ? Datum.of(score) : Datum.Absent.MISSING;
+        return origin == ColumnOrigin.Builtin.SCORE ? Datum.of(hit.score()) : Datum.Absent.MISSING;
     }
 
-    private Map<String, Datum> selected(List<Content.Value> fields) {
-        Map<String, Datum> stored = new HashMap<>();
-        for (Content.Value field : fields) {
-            String name = new String(field.name(), StandardCharsets.UTF_8);
-            if (identifiers.contains(name)) {
-                stored.put(name, isOnJson ? JsonMatches.first(field.bytes()) : Datum.of(field.bytes()));
-            }
+    /** Only the text of a hash is folded, or read as a number. */
+    private Datum convert(byte @Nullable [] bytes, ColumnOrigin.Stored origin) {
+        if (bytes == null || isOnJson) {
+            return bytes == null ? Datum.Absent.MISSING : JsonMatches.first(bytes);
         }
-        return stored;
-    }
-
-    private Datum convert(Datum value, ColumnOrigin.Stored field) {
-        if (!(value instanceof Datum.Text(byte[] bytes))) {
-            return value;
-        }
-        if (field.isFolded()) {
-            return Datum.of(LowerCase.of(bytes));
-        }
-        double number = field.isNumeric() && !isOnJson ? value.toNumber() : Double.NaN;
-        return Double.isNaN(number) ? value : Datum.of(number);
+        Datum text = Datum.of(origin.isFolded() ? LowerCase.of(bytes) : bytes);
+        boolean isNumeric = origin.field() instanceof SchemaField field && field.type() instanceof SchemaField.Numeric;
+        double number = isNumeric ? text.toNumber() : Double.NaN;
+        return Double.isNaN(number) ? text : Datum.of(number);
     }
 
     private static Datum namesAndValues(List<Content.Value> fields) {

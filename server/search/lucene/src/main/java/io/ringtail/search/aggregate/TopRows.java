@@ -1,5 +1,7 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.expression.Datum;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,15 +92,15 @@ final class TopRows implements MergeableState<List<AggregateRow>> {
     }
 
     @Override
-    public void write(PartialWriter out) {
-        out.count(heap.size());
-        heap.forEach(out::row);
+    public void write(AnswerWriter out) {
+        out.varint(heap.size());
+        heap.forEach(row -> row.write(out));
     }
 
     @Override
-    public void merge(PartialReader in) {
+    public void merge(AnswerReader in) {
         for (int left = in.size(); left > 0; left--) {
-            add(in.row());
+            add(AggregateRow.read(in));
         }
     }
 

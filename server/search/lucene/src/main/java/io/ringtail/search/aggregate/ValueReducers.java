@@ -1,9 +1,12 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.expression.Datum;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The states of the reducers that keep values of any type. Confined to the thread that runs the request. */
@@ -42,16 +45,13 @@ final class ValueReducers {
         }
 
         @Override
-        public void write(PartialWriter out) {
-            out.count(values.size());
-            values.forEach(out::datum);
+        public void write(AnswerWriter out) {
+            out.data(values);
         }
 
         @Override
-        public void merge(PartialReader in) {
-            for (int left = in.size(); left > 0; left--) {
-                include(in.datum());
-            }
+        public void merge(AnswerReader in) {
+            in.data().forEach(this::include);
         }
 
         private void include(Datum value) {
@@ -67,80 +67,53 @@ final class ValueReducers {
     }
 
     /** FIRST_VALUE: the top row of a group, cut down to the value and the property that BY names. */
-    static final class FirstValue implements MergeableState<Datum> {
-        private static final TopRows.Window ASCENDING =
-                new TopRows.Window(List.of(new TopRows.SortKey(1, false)), 0, 1);
-        private static final TopRows.Window DESCENDING =
-                new TopRows.Window(List.of(new TopRows.SortKey(1, true)), 0, 1);
-
-        private final int column;
-        private final TopRows.@Nullable SortKey by;
-        private final TopRows top;
-
-        FirstValue(int column, TopRows.@Nullable SortKey by, RowBudget budget) {
-            this.column = column;
-            this.by = by;
-            top = new TopRows(by != null && by.isDescending() ? DESCENDING : ASCENDING, budget);
-        }
-
-        @Override
-        public void add(AggregateRow row) {
-            top.add(row.with(new Datum[] {row.get(column), by == null ? Datum.Absent.MISSING : row.get(by.column())}));
-        }
-
-        @Override
-        public void write(PartialWriter out) {
-            top.write(out);
-        }
-
-        @Override
-        public void merge(PartialReader in) {
-            top.merge(in);
-        }
-
-        @Override
-        public Datum finish() {
-            List<AggregateRow> first = top.finish();
-            return first.isEmpty() || first.getFirst().get(0) instanceof Datum.Absent
-                    ? Datum.Absent.NULL
-                    : first.getFirst().get(0);
-        }
+    static Reducer firstValue(int column, TopRows.@Nullable SortKey by) {
+        TopRows.SortKey key = new TopRows.SortKey(1, by != null && by.isDescending());
+        TopRows.Window window = new TopRows.Window(List.of(key), 0, 1);
+        return budget -> new TopValues(
+                new TopRows(window, budget),
+                row -> row.with(
+                        new Datum[] {row.get(column), by == null ? Datum.Absent.MISSING : row.get(by.column())}),
+                top -> top.isEmpty() || top.getFirst() instanceof Datum.Absent ? Datum.Absent.NULL : top.getFirst());
     }
 
     /**
      * RANDOM_SAMPLE: each value draws a random position, and the first positions win. Unlike reservoirs, these merge.
      */
-    static final class RandomSample implements MergeableState<Datum> {
-        private final int column;
-        private final TopRows top;
+    static Reducer randomSample(int column, int size) {
+        Function<AggregateRow, @Nullable AggregateRow> draw = row -> {
+            Datum[] value = {row.get(column)};
+            long position = ThreadLocalRandom.current().nextLong();
+            return value[0] instanceof Datum.Absent ? null : new AggregateRow(position, AggregateRow.NO_ID, value);
+        };
+        TopRows.Window window = new TopRows.Window(List.of(), 0, size);
+        return budget -> new TopValues(new TopRows(window, budget), draw, Datum.Items::new);
+    }
 
-        RandomSample(int column, int size, RowBudget budget) {
-            this.column = column;
-            top = new TopRows(new TopRows.Window(List.of(), 0, size), budget);
-        }
-
+    /** @param entry what competes in the place of a row, with the value in its first column; null skips the row */
+    private record TopValues(
+            TopRows top, Function<AggregateRow, @Nullable AggregateRow> entry, Function<List<Datum>, Datum> result)
+            implements MergeableState<Datum> {
         @Override
         public void add(AggregateRow row) {
-            Datum value = row.get(column);
-            if (!(value instanceof Datum.Absent)) {
-                top.add(new AggregateRow(
-                        ThreadLocalRandom.current().nextLong(), AggregateRow.NO_ID, new Datum[] {value}));
+            if (entry.apply(row) instanceof AggregateRow competing) {
+                top.add(competing);
             }
         }
 
         @Override
-        public void write(PartialWriter out) {
+        public void write(AnswerWriter out) {
             top.write(out);
         }
 
         @Override
-        public void merge(PartialReader in) {
+        public void merge(AnswerReader in) {
             top.merge(in);
         }
 
         @Override
         public Datum finish() {
-            return new Datum.Items(top.finish().stream().map(row -> row.get(0)).toList());
+            return result.apply(top.finish().stream().map(row -> row.get(0)).toList());
         }
     }
 }

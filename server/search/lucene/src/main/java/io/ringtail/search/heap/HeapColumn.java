@@ -2,13 +2,15 @@ package io.ringtail.search.heap;
 
 import io.ringtail.search.heap.HeapField.Values;
 import java.util.Objects;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.SortedNumericDocValues;
 import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.search.SortField;
+import org.apache.lucene.search.SortedNumericSelector;
 import org.apache.lucene.util.BytesRef;
 
 /**
@@ -47,50 +49,20 @@ final class HeapColumn {
         return Objects.requireNonNull(field.of(doc));
     }
 
-    NumericDocValues asNumber(ToLongFunction<Values> number) {
-        return new NumericDocValues() {
-            @Override
-            public long longValue() {
-                return number.applyAsLong(values());
-            }
-
-            @Override
-            public boolean advanceExact(int target) {
-                return moveTo(target);
-            }
-
-            @Override
-            public int docID() {
-                return doc;
-            }
-
-            @Override
-            public int nextDoc() {
-                return advance(doc + 1);
-            }
-
-            @Override
-            public int advance(int target) {
-                return moveOnFrom(target);
-            }
-
-            @Override
-            public long cost() {
-                return documentCount;
-            }
-        };
+    NumericDocValues asNumber(Function<Values, long[]> numbers) {
+        return SortedNumericSelector.wrap(asNumbers(numbers), SortedNumericSelector.Type.MIN, SortField.Type.LONG);
     }
 
-    SortedNumericDocValues asNumbers() {
+    SortedNumericDocValues asNumbers(Function<Values, long[]> numbers) {
         return new SortedNumericDocValues() {
             @Override
             public int docValueCount() {
-                return values().numbers.length;
+                return numbers.apply(values()).length;
             }
 
             @Override
             public long nextValue() {
-                return values().numbers[numbersRead++];
+                return numbers.apply(values())[numbersRead++];
             }
 
             @Override

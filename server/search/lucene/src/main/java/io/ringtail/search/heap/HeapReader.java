@@ -66,7 +66,7 @@ final class HeapReader extends LeafReader {
 
     @Override
     public @Nullable NumericDocValues getNormValues(String name) {
-        return column(name, FieldInfo::hasNorms, column -> column.asNumber(values -> values.norm));
+        return column(name, FieldInfo::hasNorms, column -> column.asNumber(values -> new long[] {values.norm}));
     }
 
     @Override
@@ -74,12 +74,15 @@ final class HeapReader extends LeafReader {
         return column(
                 name,
                 info -> info.getDocValuesType() == DocValuesType.NUMERIC,
-                column -> column.asNumber(values -> values.numbers[0]));
+                column -> column.asNumber(values -> values.numbers));
     }
 
     @Override
     public @Nullable SortedNumericDocValues getSortedNumericDocValues(String name) {
-        return column(name, info -> info.getDocValuesType() == DocValuesType.SORTED_NUMERIC, HeapColumn::asNumbers);
+        return column(
+                name,
+                info -> info.getDocValuesType() == DocValuesType.SORTED_NUMERIC,
+                column -> column.asNumbers(values -> values.numbers));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ringtail.search.index;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.lucene.store.ByteBuffersDirectory;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FilterDirectory;
@@ -18,8 +19,8 @@ import org.apache.lucene.store.NoLockFactory;
 final class Directories {
     private Directories() {}
 
-    static Directory onDisk(Path path, SharedResources.FileCache cache) throws IOException {
-        return new SmallFilesOnHeap(new MMapDirectory(path, NoLockFactory.INSTANCE), cache);
+    static Directory onDisk(Path path, AtomicLong freeCacheBytes) throws IOException {
+        return new SmallFilesOnHeap(new MMapDirectory(path, NoLockFactory.INSTANCE), freeCacheBytes);
     }
 
     /** Its files outlive {@link Directory#close}. */
@@ -38,14 +39,14 @@ final class Directories {
         private static final double SEGMENT_MEGABYTES_MAX = 0.5;
         private static final double INDEX_MEGABYTES_MAX = 2;
 
-        private final SharedResources.FileCache cache;
+        private final AtomicLong freeCacheBytes;
 
         /** What the shared count holds for this directory. Guarded by {@code this}. */
         private long countedBytes;
 
-        SmallFilesOnHeap(Directory disk, SharedResources.FileCache cache) {
+        SmallFilesOnHeap(Directory disk, AtomicLong freeCacheBytes) {
             super(disk, SEGMENT_MEGABYTES_MAX, INDEX_MEGABYTES_MAX);
-            this.cache = cache;
+            this.freeCacheBytes = freeCacheBytes;
         }
 
         @Override
@@ -53,7 +54,7 @@ final class Directories {
             recount(ramBytesUsed());
             // Lucene does not estimate the files of stored fields. They are tiny here, because nothing is stored.
             boolean isTiny = context.mergeInfo() == null && (name.contains(".fd") || name.contains("FieldsIndex"));
-            return cache.hasRoom() && (isTiny || super.doCacheWrite(name, context));
+            return freeCacheBytes.get() > 0 && (isTiny || super.doCacheWrite(name, context));
         }
 
         @Override
@@ -70,7 +71,7 @@ final class Directories {
         }
 
         private synchronized void recount(long bytes) {
-            cache.add(bytes - countedBytes);
+            freeCacheBytes.addAndGet(countedBytes - bytes);
             countedBytes = bytes;
         }
     }

@@ -33,7 +33,7 @@ public final class IndexHome {
      */
     public static IndexHome at(Path directory, long bufferBytes, long mergeBytes, Executor merges) {
         SharedResources resources = SharedResources.of(bufferBytes, mergeBytes, merges);
-        return new IndexHome(new IndexStorage.OnDisk(directory, resources.cache()), resources);
+        return new IndexHome(new IndexStorage.OnDisk(directory, resources.freeCacheBytes()), resources);
     }
 
     /** For simulations: merges run in the caller's thread. What was committed outlives a closed index. */

@@ -9,10 +9,6 @@ import org.apache.lucene.index.FilterLeafReader;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.SegmentReader;
-import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.search.Query;
-import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,23 +17,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndexSnapshot {
     private final IndexReader reader;
-    private final IndexSearcher searcher;
-    private final SlotDocuments slots;
-    private final LiveCounts.KnownSizes sizes;
+    private final SlotDocuments.Caches caches;
+    private final IndexingFailures failures;
     private final long diskBytes;
     private final int segmentCount;
     private final long vectorsOutsideGraphs;
     private volatile boolean isVerified;
 
     /** Takes over the caller's reference to the reader. */
-    IndexSnapshot(IndexReader reader, SlotDocuments slots, LiveCounts.KnownSizes sizes, List<VectorField> vectorFields)
+    IndexSnapshot(
+            IndexReader reader, SlotDocuments.Caches caches, IndexingFailures failures, List<VectorField> vectorFields)
             throws IOException {
         this.reader = reader;
-        this.slots = slots;
-        this.sizes = sizes;
-        searcher = new IndexSearcher(reader);
-        // Lucene's cache is static, so the nodes in one process would share it, and no budget would count it.
-        searcher.setQueryCache(null);
+        this.caches = caches;
+        this.failures = failures;
         long bytes = 0;
         int segments = 0;
         for (LeafReaderContext segment : reader.leaves()) {
@@ -62,41 +55,22 @@ public final class IndexSnapshot {
                 : 0;
     }
 
-    public IndexSearcher searcher() {
-        return searcher;
+    /** @param slots null for all */
+    public SlotDocuments in(@Nullable BitSet slots) throws IOException {
+        return new SlotDocuments(reader, slots, caches);
     }
 
-    /** A query for the documents of some hash slots, or null if those are all documents. */
-    public @Nullable Query inSlots(@Nullable BitSet wanted) throws IOException {
-        return wanted == null ? null : slots.query(reader, wanted);
-    }
-
-    /** Which documents of the whole reader are live and lie in some hash slots. */
-    public Bits liveInSlots(@Nullable BitSet wanted) throws IOException {
-        FixedBitSet counted = new FixedBitSet(reader.maxDoc());
-        for (LeafReaderContext segment : reader.leaves()) {
-            Bits live = segment.reader().getLiveDocs();
-            Bits inSlots = wanted == null ? null : slots.documents(segment.reader(), wanted);
-            for (int doc = 0; doc < segment.reader().maxDoc(); doc++) {
-                if ((live == null || live.get(doc)) && (inSlots == null || inSlots.get(doc))) {
-                    counted.set(segment.docBase + doc);
-                }
-            }
-        }
-        return counted;
-    }
-
-    /** @param wanted hash slots, or null for all */
-    public LiveCounts liveCounts(@Nullable BitSet wanted) throws IOException {
-        return new LiveCounts(reader, slots, wanted, sizes);
+    public IndexingFailures failures() {
+        return failures;
     }
 
     IndexReader reader() {
         return reader;
     }
 
-    IndexStatistics statistics(long failures) {
-        return new IndexStatistics(reader.numDocs(), failures, diskBytes, segmentCount, vectorsOutsideGraphs);
+    public IndexStatistics statistics() {
+        return new IndexStatistics(
+                reader.numDocs(), failures.countIn(null), diskBytes, segmentCount, vectorsOutsideGraphs);
     }
 
     /** Throws a CorruptIndexException if damaged files explain a failure. The files are read at most once. */

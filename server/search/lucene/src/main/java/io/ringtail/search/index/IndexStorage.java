@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.lucene.store.Directory;
 
@@ -19,7 +20,7 @@ sealed interface IndexStorage {
 
     void delete(String name) throws IOException;
 
-    record OnDisk(Path root, SharedResources.FileCache cache) implements IndexStorage {
+    record OnDisk(Path root, AtomicLong freeCacheBytes) implements IndexStorage {
         @Override
         public List<String> names() throws IOException {
             if (!Files.isDirectory(root)) {
@@ -34,7 +35,7 @@ sealed interface IndexStorage {
 
         @Override
         public Directory open(String name) throws IOException {
-            return Directories.onDisk(path(name), cache);
+            return Directories.onDisk(path(name), freeCacheBytes);
         }
 
         @Override

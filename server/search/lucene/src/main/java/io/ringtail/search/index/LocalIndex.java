@@ -26,6 +26,7 @@ import org.apache.lucene.index.IndexableField;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.IOFunction;
 import org.apache.lucene.util.IOSupplier;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +42,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #isDamage} holds for an exception of any thread, the files must be deleted in between.
  */
 public final class LocalIndex implements Closeable {
-    /** What a search does with a snapshot. */
-    @FunctionalInterface
-    public interface Reading<T> {
-        T apply(IndexSnapshot snapshot) throws IOException;
-    }
 
     /** Lucene allocates so much for the first document of a buffer, and does not count all of it. */
     private static final long BUFFER_OVERHEAD_BYTES = 128 << 10;
@@ -63,8 +59,7 @@ public final class LocalIndex implements Closeable {
     private final Directory directory;
     private final BufferBudget budget;
     private final BufferBudget.Buffer buffer = this::spill;
-    private final SlotDocuments slots = new SlotDocuments();
-    private final LiveCounts.KnownSizes sizes = new LiveCounts.KnownSizes();
+    private final SlotDocuments.Caches caches = new SlotDocuments.Caches();
     private final IndexingFailures failures;
     private final @Nullable String discarded;
     private final boolean wasOutdated;
@@ -98,13 +93,13 @@ public final class LocalIndex implements Closeable {
         writer = new LazyWriter(directory, vectorFields, resources);
         documents = new DocumentDirectory(commit.reader());
         recent = new RecentDocuments(mapper, commit.reader());
-        snapshot = new IndexSnapshot(commit.reader(), slots, sizes, vectorFields);
+        snapshot = new IndexSnapshot(commit.reader(), caches, failures, vectorFields);
         committed = commit.data().entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(NOTE_PREFIX))
                 .collect(Collectors.toUnmodifiableMap(
                         entry -> entry.getKey().substring(NOTE_PREFIX.length()), Map.Entry::getValue));
         // Only graphs may have merges left that are worth opening a writer for.
-        rests = snapshot.statistics(0).vectorsOutsideGraphs() > 0 ? 0 : RESTS_BEFORE_CLOSING;
+        rests = snapshot.statistics().vectorsOutsideGraphs() > 0 ? 0 : RESTS_BEFORE_CLOSING;
     }
 
     /** Why files were deleted when the index was opened, or null if none were. */
@@ -267,16 +262,11 @@ public final class LocalIndex implements Closeable {
 
     /** Of what was last shown. Any thread may ask; it does not touch the disk. */
     public IndexStatistics statistics() {
-        return snapshot.statistics(failures.countIn(null));
-    }
-
-    /** Any thread may ask. */
-    public IndexingFailures failures() {
-        return failures;
+        return snapshot.statistics();
     }
 
     /** Runs a search on what was last shown. Any thread may call it. */
-    public <T> T read(Reading<T> reading) throws IOException {
+    public <T> T read(IOFunction<IndexSnapshot, T> reading) throws IOException {
         IndexSnapshot held = acquire();
         try {
             return reading.apply(held);
@@ -404,7 +394,7 @@ public final class LocalIndex implements Closeable {
     private void replaceSnapshot(IndexReader reader) throws IOException {
         IndexSnapshot old = snapshot;
         try {
-            snapshot = new IndexSnapshot(reader, slots, sizes, vectorFields);
+            snapshot = new IndexSnapshot(reader, caches, failures, vectorFields);
         } catch (IOException | RuntimeException e) {
             IOUtils.closeWhileSuppressingExceptions(e, reader);
             throw e;

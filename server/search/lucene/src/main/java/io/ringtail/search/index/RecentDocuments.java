@@ -116,7 +116,7 @@ final class RecentDocuments {
         unshownBytes = 0;
         List<IndexReader> parts = new ArrayList<>(segments);
         if (!shown.isEmpty()) {
-            parts.add(new WithoutDocuments(added.reader(), outdated));
+            parts.add(new WithoutDocuments(added.reader(), outdated, null));
         }
         return new Overlay(parts.toArray(IndexReader[]::new), refreshed);
     }
@@ -137,7 +137,7 @@ final class RecentDocuments {
             PostingsEnum documents = segment.postings(id, PostingsEnum.NONE);
             while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
                 if (live == null || live.get(documents.docID())) {
-                    segments.set(index, WithoutDocuments.hiding(segment, documents.docID()));
+                    segments.set(index, WithoutDocuments.of(segment).hiding(documents.docID()));
                     return;
                 }
             }

@@ -2,87 +2,75 @@ package io.ringtail.search.index;
 
 import io.ringtail.search.content.DocumentId;
 import io.ringtail.search.document.DocumentLayout;
-import io.ringtail.search.vector.RequestQuery;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.search.ConstantScoreScorer;
+import org.apache.lucene.index.MultiReader;
+import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Term;
 import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.search.Query;
-import org.apache.lucene.search.ScoreMode;
-import org.apache.lucene.search.ScorerSupplier;
-import org.apache.lucene.search.Weight;
-import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
+import org.apache.lucene.util.SmallFloat;
+import org.apache.lucene.util.SparseFixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which documents of a segment lie in a set of hash slots. A node is asked for the same few sets again and again,
- * so the answers are kept until the segment is closed. They take one bit for each document. Safe for concurrent use.
+ * The live documents of a snapshot in some hash slots, and the counts of their words. Lucene's own statistics include
+ * deleted documents until a merge, and all slots of a node, so they differ between replicas. Confined to the thread
+ * that runs the request.
  */
-final class SlotDocuments {
-    private static final int SETS_PER_SEGMENT_MAX = 4;
-
-    /** @param documents null if all documents of the segment lie in the slots */
-    private record Known(BitSet slots, @Nullable FixedBitSet documents, int count) {}
-
-    /** For each segment, the latest answers first. */
-    private final Map<IndexReader.CacheKey, List<Known>> segments = new ConcurrentHashMap<>();
-
-    /** Null if all documents of the reader lie in the slots. */
-    @Nullable
-    Query query(IndexReader reader, BitSet slots) throws IOException {
-        List<Known> answers = new ArrayList<>();
-        boolean isAll = true;
-        for (LeafReaderContext segment : reader.leaves()) {
-            Known known = find(segment.reader(), slots);
-            answers.add(known);
-            isAll &= known.documents() == null;
+public final class SlotDocuments {
+    /** How many documents have words in a field, and how many words those are. */
+    public record FieldSize(long documents, long words) {
+        FieldSize plus(FieldSize other, int sign) {
+            return new FieldSize(documents + sign * other.documents, words + sign * other.words);
         }
-        return isAll ? null : new InSlots(answers);
     }
 
-    /** Null if all documents of the segment lie in the slots. */
-    @Nullable
-    Bits documents(LeafReader segment, BitSet slots) throws IOException {
-        return find(segment, slots).documents();
+    private record FieldInSlots(String field, @Nullable BitSet slots) {}
+
+    /** A node is asked for the same few sets of slots again and again. Safe for concurrent use. */
+    static final class Caches {
+        private static final int SETS_PER_SEGMENT_MAX = 4;
+        private static final int SIZES_PER_SEGMENT_MAX = 256;
+
+        /** One bit for each document; empty if all lie in the slots. */
+        private final SegmentCache<BitSet, Optional<FixedBitSet>> documents = new SegmentCache<>(SETS_PER_SEGMENT_MAX);
+
+        private final SegmentCache<FieldInSlots, FieldSize> sizes = new SegmentCache<>(SIZES_PER_SEGMENT_MAX);
     }
 
-    private Known find(LeafReader segment, BitSet slots) throws IOException {
-        IndexReader.CacheHelper core = segment.getCoreCacheHelper();
-        if (core == null) {
-            // These are the recent documents.
-            return scan(segment, slots);
-        }
-        List<Known> kept = segments.getOrDefault(core.getKey(), List.of());
-        for (Known known : kept) {
-            if (known.slots().equals(slots)) {
-                return known;
-            }
-        }
-        Known known = scan(segment, slots);
-        List<Known> latest = Stream.concat(Stream.of(known), kept.stream())
-                .limit(SETS_PER_SEGMENT_MAX)
-                .toList();
-        if (segments.put(core.getKey(), latest) == null) {
-            core.addClosedListener(segments::remove);
-        }
-        return known;
+    private final IndexReader reader;
+    private final @Nullable BitSet slots;
+    private final Caches caches;
+
+    SlotDocuments(IndexReader all, @Nullable BitSet slots, Caches caches) throws IOException {
+        this.slots = slots;
+        this.caches = caches;
+        reader = slots == null ? all : within(all, slots, caches);
     }
 
-    private static Known scan(LeafReader segment, BitSet slots) throws IOException {
+    private static IndexReader within(IndexReader all, BitSet slots, Caches caches) throws IOException {
+        IndexReader[] parts = new IndexReader[all.leaves().size()];
+        for (LeafReaderContext leaf : all.leaves()) {
+            LeafReader segment = leaf.reader();
+            var inSlots = caches.documents.get(segment.getCoreCacheHelper(), slots, () -> scan(segment, slots));
+            parts[leaf.ord] = WithoutDocuments.of(segment).within(inSlots.orElse(null));
+        }
+        return new MultiReader(parts);
+    }
+
+    private static Optional<FixedBitSet> scan(LeafReader segment, BitSet slots) throws IOException {
         FixedBitSet documents = new FixedBitSet(segment.maxDoc());
         BinaryDocValues ids = DocValues.getBinary(segment, DocumentLayout.ID);
         for (int doc = ids.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = ids.nextDoc()) {
@@ -91,30 +79,62 @@ final class SlotDocuments {
                 documents.set(doc);
             }
         }
-        int count = documents.cardinality();
-        return new Known(slots, count == segment.maxDoc() ? null : documents, count);
+        return documents.cardinality() == segment.maxDoc() ? Optional.empty() : Optional.of(documents);
     }
 
-    /** Serves only the reader for which it was made. */
-    private static final class InSlots extends RequestQuery {
-        private final List<Known> segments;
+    /** Shows the documents of other slots as deleted. It has no reference of its own, and must not be closed. */
+    public IndexReader reader() {
+        return reader;
+    }
 
-        InSlots(List<Known> segments) {
-            this.segments = segments;
-        }
-
-        @Override
-        public Weight createWeight(IndexSearcher searcher, ScoreMode mode, float boost) {
-            return new UncachedWeight(boost) {
-                @Override
-                public ScorerSupplier scorerSupplier(LeafReaderContext segment) {
-                    Known known = segments.get(segment.ord);
-                    DocIdSetIterator documents = known.documents() == null
-                            ? DocIdSetIterator.all(known.count())
-                            : new BitSetIterator(known.documents(), known.count());
-                    return new DefaultScorerSupplier(new ConstantScoreScorer(score(), mode, documents));
+    public long countWithAny(List<Term> terms) throws IOException {
+        long count = 0;
+        for (LeafReaderContext leaf : reader.leaves()) {
+            LeafReader segment = leaf.reader();
+            Bits live = segment.getLiveDocs();
+            if (live == null && terms.size() == 1) {
+                count += segment.docFreq(terms.getFirst());
+                continue;
+            }
+            SparseFixedBitSet seen = terms.size() == 1 ? null : new SparseFixedBitSet(segment.maxDoc());
+            for (Term term : terms) {
+                PostingsEnum documents = segment.postings(term, PostingsEnum.NONE);
+                while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                    int doc = documents.docID();
+                    count += (live == null || live.get(doc)) && (seen == null || !seen.getAndSet(doc)) ? 1 : 0;
                 }
-            };
+            }
         }
+        return count;
+    }
+
+    /** The size at the last refresh is kept, and the documents that were hidden since are taken from it. */
+    public FieldSize sizeOf(String field) throws IOException {
+        FieldSize sum = new FieldSize(0, 0);
+        for (LeafReaderContext leaf : reader.leaves()) {
+            WithoutDocuments segment = WithoutDocuments.of(leaf.reader());
+            FieldSize refreshed = caches.sizes.get(
+                    segment.getDelegate().getReaderCacheHelper(),
+                    new FieldInSlots(field, slots),
+                    () -> measure(segment, field, segment.maxDoc(), doc -> doc));
+            int[] hidden = segment.hidden();
+            sum = sum.plus(refreshed, 1).plus(measure(segment, field, hidden.length, i -> hidden[i]), -1);
+        }
+        return sum;
+    }
+
+    private static FieldSize measure(WithoutDocuments segment, String field, int count, IntUnaryOperator docs)
+            throws IOException {
+        NumericDocValues norms = count == 0 ? null : segment.getNormValues(field);
+        long documents = 0;
+        long words = 0;
+        for (int i = 0; norms != null && i < count; i++) {
+            int doc = docs.applyAsInt(i);
+            if (segment.isLiveUnlessHidden(doc) && norms.advanceExact(doc) && norms.longValue() != 0) {
+                documents++;
+                words += SmallFloat.byte4ToInt((byte) norms.longValue());
+            }
+        }
+        return new FieldSize(documents, words);
     }
 }

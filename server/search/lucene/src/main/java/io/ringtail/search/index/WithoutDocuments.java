@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A segment with a few more deleted documents. They are a list and no set of bits, so that one more costs the same in a
- * segment of any size. Immutable.
+ * segment of any size. The documents of other hash slots may count as deleted too. Immutable.
  */
 final class WithoutDocuments extends FilterLeafReader implements Bits {
 
@@ -18,18 +18,28 @@ final class WithoutDocuments extends FilterLeafReader implements Bits {
 
     private final @Nullable Bits liveInSegment;
 
+    /** Null if the slots do not matter. */
+    private final @Nullable FixedBitSet inSlots;
+
     /** @param hidden live documents of the segment, in increasing order */
-    WithoutDocuments(LeafReader segment, int[] hidden) {
+    WithoutDocuments(LeafReader segment, int[] hidden, @Nullable FixedBitSet inSlots) {
         super(segment);
+        this.inSlots = inSlots;
         this.hidden = hidden;
         liveInSegment = segment.getLiveDocs();
     }
 
+    static WithoutDocuments of(LeafReader segment) {
+        return segment instanceof WithoutDocuments some ? some : new WithoutDocuments(segment, new int[0], null);
+    }
+
     /** The same segment without one more of its live documents. */
-    static WithoutDocuments hiding(LeafReader segment, int doc) {
-        return segment instanceof WithoutDocuments some
-                ? new WithoutDocuments(some.in, with(some.hidden, doc))
-                : new WithoutDocuments(segment, new int[] {doc});
+    WithoutDocuments hiding(int doc) {
+        return new WithoutDocuments(in, with(hidden, doc), inSlots);
+    }
+
+    WithoutDocuments within(@Nullable FixedBitSet documents) {
+        return new WithoutDocuments(in, hidden, documents);
     }
 
     /** A copy of documents in increasing order, with one that they lack. */
@@ -47,13 +57,17 @@ final class WithoutDocuments extends FilterLeafReader implements Bits {
     }
 
     @Override
-    public Bits getLiveDocs() {
-        return this;
+    public @Nullable Bits getLiveDocs() {
+        return hidden.length == 0 && inSlots == null ? liveInSegment : this;
+    }
+
+    boolean isLiveUnlessHidden(int doc) {
+        return (liveInSegment == null || liveInSegment.get(doc)) && (inSlots == null || inSlots.get(doc));
     }
 
     @Override
     public boolean get(int doc) {
-        return (liveInSegment == null || liveInSegment.get(doc)) && Arrays.binarySearch(hidden, doc) < 0;
+        return isLiveUnlessHidden(doc) && Arrays.binarySearch(hidden, doc) < 0;
     }
 
     @Override
@@ -66,6 +80,9 @@ final class WithoutDocuments extends FilterLeafReader implements Bits {
         if (liveInSegment != null) {
             liveInSegment.applyMask(window, offset);
         }
+        if (inSlots != null) {
+            inSlots.applyMask(window, offset);
+        }
         int found = Arrays.binarySearch(hidden, offset);
         for (int i = found < 0 ? ~found : found; i < hidden.length && hidden[i] - offset < window.length(); i++) {
             window.clear(hidden[i] - offset);
@@ -74,7 +91,12 @@ final class WithoutDocuments extends FilterLeafReader implements Bits {
 
     @Override
     public int numDocs() {
-        return in.numDocs() - hidden.length;
+        if (inSlots == null) {
+            return in.numDocs() - hidden.length;
+        }
+        FixedBitSet live = inSlots.clone();
+        applyMask(live, 0);
+        return live.cardinality();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.ringtail.search.inquiry;
 
 import io.ringtail.search.argument.ClauseWords;
+import io.ringtail.search.content.Content;
+import io.ringtail.search.document.DocumentMapper;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.match.MatchRequest;
@@ -16,6 +18,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -97,8 +100,13 @@ final class Excerpts {
         return names != null && (names.isEmpty() || names.contains(field.name()) || names.contains(field.identifier()));
     }
 
-    /** What a row shows for a field of its hash or a JSON path. */
-    byte[] shown(MatchRequest request, String identifier, byte[] text, Language language, Allowance allowance) {
+    /** What the row of a key shows for a field of its hash or a JSON path, and its text. */
+    BiFunction<String, byte[], byte[]> of(MatchRequest request, Content content, Allowance allowance) {
+        Language language = isAsked() ? new DocumentMapper(request.definition()).language(content.byName()) : null;
+        return (identifier, text) -> language == null ? text : shown(request, identifier, text, language, allowance);
+    }
+
+    private byte[] shown(MatchRequest request, String identifier, byte[] text, Language language, Allowance allowance) {
         for (SchemaField field : request.definition().textFields()) {
             if (field.identifier().equals(identifier) && (covers(highlighted, field) || covers(summarized, field))) {
                 List<TextWord> words = new QueryWords(request, field, allowance).find(text, language);

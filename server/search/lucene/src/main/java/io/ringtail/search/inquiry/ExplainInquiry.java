@@ -2,7 +2,7 @@ package io.ringtail.search.inquiry;
 
 import io.ringtail.protocol.DoubleText;
 import io.ringtail.search.error.Allowance;
-import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.query.Proximity;
@@ -29,12 +29,12 @@ record ExplainInquiry(IndexDefinition definition, ParsedQuery query, boolean isI
     private static final int LINE_BYTES = 64;
 
     @Override
-    public byte[] answer(LocalIndex index, Scope scope) {
+    public byte[] answer(IndexSnapshot snapshot, Scope scope) {
         return new byte[0];
     }
 
     @Override
-    public SearchResult combine(List<byte[]> answers, Allowance allowance) {
+    public SearchResult combine(List<byte[]> answers, boolean mayBeBatches, Allowance allowance) {
         List<String> lines = new ArrayList<>();
         Consumer<String> out = line -> {
             allowance.take(LINE_BYTES + 4L * line.length());

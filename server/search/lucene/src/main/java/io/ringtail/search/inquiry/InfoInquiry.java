@@ -1,15 +1,15 @@
 package io.ringtail.search.inquiry;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.Allowance;
+import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.index.IndexStatistics;
 import io.ringtail.search.index.IndexingFailures;
-import io.ringtail.search.index.LocalIndex;
 import io.ringtail.search.schema.IndexDefinition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.search.Query;
 
 /**
  * FT.INFO. Documents and failures count once in the cluster. Sizes are summed over the nodes that answer, with all
@@ -22,20 +22,16 @@ import org.apache.lucene.search.Query;
  */
 record InfoInquiry(IndexDefinition definition, InfoReply.Cursors cursors) implements Inquiry {
     @Override
-    public byte[] answer(LocalIndex index, Scope scope) throws IOException {
+    public byte[] answer(IndexSnapshot snapshot, Scope scope) throws IOException {
         AnswerWriter out = new AnswerWriter(scope.allowance());
-        out.integer(index.read(snapshot -> {
-            Query inSlots = snapshot.inSlots(scope.slots());
-            IndexSearcher searcher = snapshot.searcher();
-            return inSlots == null ? searcher.getIndexReader().numDocs() : searcher.count(inSlots);
-        }));
-        out.integer(index.failures().countIn(scope.slots()));
-        IndexStatistics statistics = index.statistics();
+        out.integer(snapshot.in(scope.slots()).reader().numDocs());
+        out.integer(snapshot.failures().countIn(scope.slots()));
+        IndexStatistics statistics = snapshot.statistics();
         out.integer(statistics.diskBytes());
         out.integer(statistics.segments());
         out.integer(statistics.vectorsOutsideGraphs());
         out.number(scope.indexedShare());
-        IndexingFailures.Latest latest = index.failures().latest();
+        IndexingFailures.Latest latest = snapshot.failures().latest();
         out.flag(latest != null);
         if (latest != null) {
             out.bytes(latest.reason().getBytes(StandardCharsets.UTF_8));
@@ -45,12 +41,12 @@ record InfoInquiry(IndexDefinition definition, InfoReply.Cursors cursors) implem
     }
 
     @Override
-    public SearchResult combine(List<byte[]> answers, Allowance allowance) {
+    public SearchResult combine(List<byte[]> answers, boolean mayBeBatches, Allowance allowance) {
         IndexStatistics sum = new IndexStatistics(0, 0, 0, 0, 0);
         double indexedShare = 1;
         IndexingFailures.Latest latest = null;
         for (byte[] answer : answers) {
-            AnswerReader in = new AnswerReader(answer);
+            AnswerReader in = new AnswerReader(answer, allowance);
             sum = new IndexStatistics(
                     sum.documents() + in.total(),
                     sum.failures() + in.total(),

@@ -1,7 +1,11 @@
 package io.ringtail.search.inquiry;
 
+import io.ringtail.search.aggregate.AggregatePlan;
+import io.ringtail.search.aggregate.AggregateRequest;
 import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.error.SearchException;
+import io.ringtail.search.match.HitOrder;
+import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import java.util.List;
@@ -16,12 +20,15 @@ public final class Inquiries {
 
     public static Inquiry search(IndexDefinition definition, List<byte[]> words) {
         requireWords(!words.isEmpty(), "ft.search");
-        return new SearchInquiry(SearchParser.parse(definition, words));
+        return SearchParser.parse(definition, words);
     }
 
     public static Inquiry aggregate(IndexDefinition definition, List<byte[]> words) {
         requireWords(!words.isEmpty(), "ft.aggregate");
-        return AggregateInquiry.parse(definition, words);
+        AggregatePlan plan = AggregateRequest.plan(definition, words);
+        boolean needsScores = plan.loader().needsScores();
+        return new AggregateInquiry(
+                new MatchRequest(definition, plan.query(), new HitOrder.ByScore(), needsScores), plan);
     }
 
     public static Inquiry tagValues(IndexDefinition definition, List<byte[]> words) {

@@ -3,7 +3,6 @@ package io.ringtail.search.inquiry;
 import io.ringtail.search.content.Content;
 import io.ringtail.search.content.JsonSlice;
 import io.ringtail.search.content.Selection;
-import io.ringtail.search.document.DocumentMapper;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.NumberSpelling;
 import io.ringtail.search.match.HitLoader;
@@ -12,29 +11,23 @@ import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.IndexSettings;
 import io.ringtail.search.schema.SchemaField;
-import io.ringtail.search.text.Language;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Which values the rows of FT.SEARCH have, and under which names. Immutable. */
 final class Projection {
-    private sealed interface Column {}
-
-    private record OfDistance(String name, int index) implements Column {}
-
-    private record OfKey(String name, String identifier) implements Column {}
+    /** @param distance the index of a distance of the query, or -1 for the value that the identifier names */
+    private record Column(String name, int distance, String identifier) {}
 
     private final MatchRequest request;
     private final Excerpts excerpts;
     private final IndexDefinition definition;
-    private final boolean returnsAllMatches;
     private final List<Column> columns = new ArrayList<>();
-    private final List<String> paths = new ArrayList<>();
     private final @Nullable String payloadField;
 
     /** Whether all fields of a hash follow the columns. */
@@ -42,20 +35,12 @@ final class Projection {
 
     private final Selection selection;
 
-    /**
-     * @param returned the field for each name in the reply, or null for what Redis returns without RETURN
-     * @param returnsAllMatches whether the value of a JSON path is the array of its matches, and not the first match
-     */
-    Projection(
-            MatchRequest request,
-            @Nullable Map<String, String> returned,
-            boolean hasPayload,
-            boolean returnsAllMatches,
-            Excerpts excerpts) {
+    /** @param returned the field for each name in the reply, or null for what Redis returns without RETURN */
+    Projection(MatchRequest request, @Nullable Map<String, String> returned, boolean hasPayload, Excerpts excerpts) {
+
         this.request = request;
         this.excerpts = excerpts;
         definition = request.definition();
-        this.returnsAllMatches = returnsAllMatches;
         payloadField = definition.identifier(IndexSettings.SpecialField.PAYLOAD_FIELD);
         hasAllFields = returned == null && !definition.isOnJson();
         List<String> identifiers = new ArrayList<>();
@@ -63,9 +48,9 @@ final class Projection {
             int distance = request.query().indexOfDistance(field);
             String identifier = definition.identifier(field);
             if (distance >= 0) {
-                columns.add(new OfDistance(name, distance));
+                columns.add(new Column(name, distance, field));
             } else if (identifier != null) {
-                columns.add(new OfKey(name, identifier));
+                columns.add(new Column(name, -1, identifier));
                 identifiers.add(identifier);
             }
         });
@@ -77,11 +62,6 @@ final class Projection {
             identifiers.add(language);
         }
         selection = hasAllFields ? new Selection(true, List.of()) : Selection.of(definition.isOnJson(), identifiers);
-        if (definition.isOnJson()) {
-            selection.names().stream()
-                    .filter(path -> !definition.indexed().names().contains(path))
-                    .forEach(paths::add);
-        }
     }
 
     /** The distances, the field that is sorted by unless the hash shows it anyway, and the JSON document. */
@@ -106,48 +86,35 @@ final class Projection {
 
     /** The JSON paths that are read beyond the schema. */
     List<String> paths() {
-        return paths;
+        return selection.names().stream()
+                .filter(path ->
+                        definition.isOnJson() && !definition.indexed().names().contains(path))
+                .toList();
     }
 
     /** The names and values of a row. What the key lacks is left out. */
     List<Content.Value> values(HitLoader.Loaded row, Allowance allowance) {
-        Language language = excerpts.isAsked()
-                ? new DocumentMapper(definition).language(row.content().byName())
-                : null;
+        BiFunction<String, byte[], byte[]> excerpt = excerpts.of(request, row.content(), allowance);
         List<Content.Value> values = new ArrayList<>();
         Map<String, byte[]> stored =
                 columns.isEmpty() ? Map.of() : row.content().byName();
         for (Column column : columns) {
-            switch (column) {
-                case OfDistance(String name, int index) -> {
-                    double distance = row.distances()[index];
-                    add(values, name, Double.isNaN(distance) ? null : NumberSpelling.format(distance));
-                }
-                case OfKey(String name, String identifier) -> {
-                    byte[] value = shown(stored.get(identifier));
-                    add(
-                            values,
-                            name,
-                            value == null || language == null
-                                    ? value
-                                    : excerpts.shown(request, identifier, value, language, allowance));
-                }
+            byte[] name = column.name.getBytes(StandardCharsets.UTF_8);
+            if (column.distance < 0 && shown(stored.get(column.identifier)) instanceof byte[] value) {
+                values.add(new Content.Value(name, excerpt.apply(column.identifier, value)));
+            } else if (column.distance >= 0 && !Double.isNaN(row.distances()[column.distance])) {
+                values.add(new Content.Value(name, NumberSpelling.format(row.distances()[column.distance])));
             }
         }
         if (hasAllFields) {
-            byte[] hidden = payloadField == null ? null : payloadField.getBytes(StandardCharsets.UTF_8);
             for (Content.Value field : row.content().values()) {
-                if (!Arrays.equals(field.name(), hidden)) {
-                    values.add(language == null ? field : excerpt(field, language, allowance));
+                String identifier = new String(field.name(), StandardCharsets.UTF_8);
+                if (!identifier.equals(payloadField)) {
+                    values.add(new Content.Value(field.name(), excerpt.apply(identifier, field.bytes())));
                 }
             }
         }
         return values;
-    }
-
-    private Content.Value excerpt(Content.Value field, Language language, Allowance allowance) {
-        String identifier = new String(field.name(), StandardCharsets.UTF_8);
-        return new Content.Value(field.name(), excerpts.shown(request, identifier, field.bytes(), language, allowance));
     }
 
     byte @Nullable [] payload(HitLoader.Loaded row) {
@@ -162,7 +129,7 @@ final class Projection {
             return stored;
         }
         List<JsonSlice> first = JsonSlice.of(stored).elements(1);
-        if (first.isEmpty() || returnsAllMatches) {
+        if (first.isEmpty() || request.query().options().returnsAllMatches()) {
             return first.isEmpty() ? null : stored;
         }
         JsonSlice match = first.getFirst();
@@ -171,11 +138,5 @@ final class Projection {
             case BOOLEAN -> new byte[] {(byte) (match.isTrue() ? '1' : '0')};
             case NUMBER, STRING, ARRAY, OBJECT -> match.bytes();
         };
-    }
-
-    private static void add(List<Content.Value> values, String name, byte @Nullable [] value) {
-        if (value != null) {
-            values.add(new Content.Value(name.getBytes(StandardCharsets.UTF_8), value));
-        }
     }
 }

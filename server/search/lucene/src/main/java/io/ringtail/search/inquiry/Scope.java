@@ -30,12 +30,9 @@ public record Scope(
         int completeFields,
         List<Long> statistics,
         byte @Nullable [] batchStart) {
-    public Scope(@Nullable BitSet slots, ContentSource contents, Allowance allowance, double indexedShare) {
-        this(slots, contents, allowance, indexedShare, Integer.MAX_VALUE, List.of(), null);
-    }
 
     Matches matches(IndexSnapshot snapshot, MatchRequest request) throws IOException {
         List<Long> sums = statistics.isEmpty() ? Relevance.count(request, snapshot, null, allowance) : statistics;
-        return new Matches(snapshot.searcher().getIndexReader(), snapshot.inSlots(slots), request, sums, allowance);
+        return new Matches(snapshot.in(slots).reader(), request, sums, allowance);
     }
 }

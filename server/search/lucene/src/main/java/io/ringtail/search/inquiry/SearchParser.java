@@ -28,7 +28,7 @@ final class SearchParser {
     private final ClauseWords words;
     private final QueryOptions options;
     private final Excerpts excerpts = new Excerpts();
-    private final Set<SearchRequest.Part> parts = EnumSet.of(SearchRequest.Part.FIELDS);
+    private final Set<SearchReply.Part> parts = EnumSet.of(SearchReply.Part.FIELDS);
 
     /** The field for each name in the reply, or null without RETURN. */
     private @Nullable Map<String, String> returned;
@@ -44,18 +44,14 @@ final class SearchParser {
         options = new QueryOptions(definition);
     }
 
-    static SearchRequest parse(IndexDefinition definition, List<byte[]> words) {
+    static SearchInquiry parse(IndexDefinition definition, List<byte[]> words) {
         return new SearchParser(definition, words).request();
     }
 
-    private SearchRequest request() {
+    private SearchInquiry request() {
         byte[] text = words.bytes("FT.SEARCH");
         while (words.hasNext()) {
-            if (!readOption() && !excerpts.read(words) && !options.read(words)) {
-                int position = words.index();
-                throw new SearchException(
-                        "Unknown argument `" + words.name("FT.SEARCH") + "` at position " + position + " for <main>");
-            }
+            readOption();
         }
         ParsedQuery query = QueryParser.parse(text, options);
         HitOrder order = order(query);
@@ -63,21 +59,17 @@ final class SearchParser {
             excerpts.check(definition, returned != null && !options.returnsAllMatches());
         }
         if (returned != null && returned.isEmpty()) {
-            parts.remove(SearchRequest.Part.FIELDS);
+            parts.remove(SearchReply.Part.FIELDS);
         }
         boolean needsScores =
-                parts.contains(SearchRequest.Part.SCORE) || (order instanceof HitOrder.ByScore && limit > 0);
+                parts.contains(SearchReply.Part.SCORE) || (order instanceof HitOrder.ByScore && limit > 0);
         MatchRequest matching = new MatchRequest(definition, query, order, needsScores);
-        Projection projection = new Projection(
-                matching,
-                parts.contains(SearchRequest.Part.FIELDS) ? returned : Map.of(),
-                parts.contains(SearchRequest.Part.PAYLOAD),
-                options.returnsAllMatches(),
-                excerpts);
-        return new SearchRequest(matching, projection, parts, offset, limit, options.timeoutMillis());
+        Map<String, String> shown = parts.contains(SearchReply.Part.FIELDS) ? returned : Map.of();
+        Projection projection = new Projection(matching, shown, parts.contains(SearchReply.Part.PAYLOAD), excerpts);
+        return new SearchInquiry(matching, projection, parts, offset, limit);
     }
 
-    private boolean readOption() {
+    private void readOption() {
         if (words.takes("LIMIT")) {
             readLimit();
         } else if (words.takes("SORTBY")) {
@@ -89,21 +81,19 @@ final class SearchParser {
         } else if (words.takes("RETURN")) {
             readReturn(words.counted("RETURN", RETURN_WORDS_MAX));
         } else if (words.takes("NOCONTENT")) {
-            parts.remove(SearchRequest.Part.FIELDS);
+            parts.remove(SearchReply.Part.FIELDS);
         } else if (words.takes("WITHSCORES")) {
-            parts.add(SearchRequest.Part.SCORE);
+            parts.add(SearchReply.Part.SCORE);
         } else if (words.takes("WITHPAYLOADS")) {
-            parts.add(SearchRequest.Part.PAYLOAD);
+            parts.add(SearchReply.Part.PAYLOAD);
         } else if (words.takes("WITHSORTKEYS")) {
-            parts.add(SearchRequest.Part.SORT_KEY);
+            parts.add(SearchReply.Part.SORT_KEY);
         } else if (words.takes("PAYLOAD")) {
             // Only the scorer HAMMING would read it.
             words.bytes("PAYLOAD");
-        } else {
-            // The count is always exact, so these two change nothing.
-            return words.takes("WITHCOUNT") || words.takes("WITHOUTCOUNT");
+        } else if (!excerpts.read(words)) {
+            options.read(words);
         }
-        return true;
     }
 
     private void readLimit() {

@@ -1,9 +1,7 @@
 package io.ringtail.search.inquiry;
 
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.search.error.Allowance;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.ringtail.search.aggregate.AggregateResult;
 
 /** What the client gets. The protocol is that of the writer. Confined to one thread at a time. */
 public sealed interface SearchResult {
@@ -12,21 +10,5 @@ public sealed interface SearchResult {
     }
 
     /** The rows of an aggregation WITHCURSOR. The caller writes the array of two, and the cursor's id. */
-    non-sealed interface Paged extends SearchResult {
-        /** The start of a batch that the nodes must answer before the next page can be written, or null. */
-        byte @Nullable [] lacking(int count);
-
-        /** Takes the answers for that batch. */
-        void add(List<byte[]> answers, Allowance allowance);
-
-        /** @param count of rows; 0 for the count that was named last */
-        void writeNext(ReplyWriter reply, int count);
-
-        boolean hasMore();
-
-        long idleMillisMax();
-
-        /** Of heap, for the rows that are left. */
-        long bytes();
-    }
+    record Paged(AggregateResult rows) implements SearchResult {}
 }

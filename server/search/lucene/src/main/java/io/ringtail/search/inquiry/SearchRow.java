@@ -1,5 +1,7 @@
 package io.ringtail.search.inquiry;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.content.Content;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.Datum;

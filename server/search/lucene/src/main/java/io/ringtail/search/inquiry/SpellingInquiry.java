@@ -1,37 +1,33 @@
 package io.ringtail.search.inquiry;
 
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.search.document.DocumentLayout;
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.WorkMeter;
-import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.index.IndexSnapshot;
+import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.match.EditDistance;
+import io.ringtail.search.match.HitOrder;
+import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.match.TermExpander;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.query.QueryParser;
 import io.ringtail.search.query.TermPattern;
 import io.ringtail.search.schema.IndexDefinition;
-import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.LowerCase;
-import io.ringtail.search.vector.RequestQuery;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.lucene.index.Term;
-import org.apache.lucene.search.BooleanClause;
-import org.apache.lucene.search.BooleanQuery;
-import org.apache.lucene.search.IndexSearcher;
-import org.apache.lucene.search.MatchAllDocsQuery;
-import org.apache.lucene.search.Query;
-import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.util.BytesRef;
 
 /**
@@ -68,52 +64,37 @@ final class SpellingInquiry implements Inquiry {
     }
 
     @Override
-    public long timeoutMillis() {
-        return options.query().timeoutMillis();
+    public MatchRequest matching() {
+        return new MatchRequest(query.options().definition(), query, new HitOrder.ByScore(), false);
     }
 
     @Override
-    public int fieldsNeeded() {
-        return query.fieldsNeeded();
-    }
-
-    @Override
-    public byte[] answer(LocalIndex index, Scope scope) throws IOException {
-        return index.read(snapshot -> {
-            Allowance allowance = scope.allowance();
-            AnswerWriter out = new AnswerWriter(allowance);
-            IndexSearcher searcher = snapshot.searcher();
-            Query inSlots = Objects.requireNonNullElse(snapshot.inSlots(scope.slots()), MatchAllDocsQuery.INSTANCE);
-            out.integer(searcher.count(inSlots));
-            TermExpander expander = new TermExpander(searcher.getIndexReader(), allowance, new WorkMeter(allowance));
-            for (Criterion.Word word : words.values()) {
-                Map<BytesRef, BooleanQuery.Builder> near = new TreeMap<>();
-                for (SchemaField field : word.fields()) {
-                    for (BytesRef term :
-                            expander.expand(field, new TermPattern.Fuzzy(word.word(), options.distance()))) {
-                        near.computeIfAbsent(term, _ -> new BooleanQuery.Builder())
-                                .add(
-                                        new TermQuery(new Term(DocumentLayout.valuesOf(field), term)),
-                                        BooleanClause.Occur.SHOULD);
-                    }
-                }
-                for (Map.Entry<BytesRef, BooleanQuery.Builder> each : near.entrySet()) {
-                    allowance.checkTime();
-                    out.optional(each.getKey().bytes);
-                    out.integer(searcher.count(new BooleanQuery.Builder()
-                            .add(RequestQuery.opaque(each.getValue().build()), BooleanClause.Occur.FILTER)
-                            .add(inSlots, BooleanClause.Occur.FILTER)
-                            .build()));
-                }
-                out.optional(null);
+    public byte[] answer(IndexSnapshot snapshot, Scope scope) throws IOException {
+        Allowance allowance = scope.allowance();
+        AnswerWriter out = new AnswerWriter(allowance);
+        SlotDocuments documents = snapshot.in(scope.slots());
+        out.integer(documents.reader().numDocs());
+        TermExpander expander = new TermExpander(documents.reader(), allowance);
+        for (Criterion.Word word : words.values()) {
+            Map<BytesRef, List<Term>> near = new TreeMap<>();
+            for (Term term : expander.expand(word.fields(), new TermPattern.Fuzzy(word.word(), options.distance()))) {
+                near.computeIfAbsent(term.bytes(), _ -> new ArrayList<>()).add(term);
             }
-            return out.finish();
-        });
+            for (List<Term> inFields : near.values()) {
+                allowance.checkTime();
+                out.optional(inFields.getFirst().bytes().bytes);
+                out.integer(documents.countWithAny(inFields));
+            }
+            out.optional(null);
+        }
+        return out.finish();
     }
 
     @Override
-    public SearchResult combine(List<byte[]> answers, Allowance allowance) {
-        List<AnswerReader> nodes = answers.stream().map(AnswerReader::new).toList();
+    public SearchResult combine(List<byte[]> answers, boolean mayBeBatches, Allowance allowance) {
+        List<AnswerReader> nodes = answers.stream()
+                .map(answer -> new AnswerReader(answer, allowance))
+                .toList();
         long documents =
                 Math.max(1, nodes.stream().mapToLong(AnswerReader::total).sum());
         Set<BytesRef> excluded = wordsOf(options.excluded(), allowance);

@@ -1,9 +1,11 @@
 package io.ringtail.search.inquiry;
 
+import io.ringtail.search.answer.AnswerReader;
+import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.WorkMeter;
-import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
 import java.util.Arrays;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.MultiBits;
 import org.apache.lucene.index.MultiTerms;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Terms;
@@ -18,6 +21,7 @@ import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * FT.TAGVALS: the tags that some document has in a field, in the order of their bytes. Immutable.
@@ -36,30 +40,28 @@ record TagValuesInquiry(SchemaField field) implements Inquiry {
     }
 
     @Override
-    public byte[] answer(LocalIndex index, Scope scope) throws IOException {
-        return index.read(snapshot -> {
-            AnswerWriter out = new AnswerWriter(scope.allowance());
-            IndexReader reader = snapshot.searcher().getIndexReader();
-            Terms terms = MultiTerms.getTerms(reader, DocumentLayout.valuesOf(field));
-            TermsEnum tags = terms == null ? TermsEnum.EMPTY : terms.iterator();
-            Bits counted = snapshot.liveInSlots(scope.slots());
-            WorkMeter meter = new WorkMeter(scope.allowance());
-            PostingsEnum documents = null;
-            for (BytesRef tag = tags.next(); tag != null; tag = tags.next()) {
-                meter.spend(TAG_BYTES + tag.length);
-                documents = tags.postings(documents, PostingsEnum.NONE);
-                if (hasAny(documents, counted)) {
-                    out.optional(BytesRef.deepCopyOf(tag).bytes);
-                }
+    public byte[] answer(IndexSnapshot snapshot, Scope scope) throws IOException {
+        AnswerWriter out = new AnswerWriter(scope.allowance());
+        IndexReader reader = snapshot.in(scope.slots()).reader();
+        Terms terms = MultiTerms.getTerms(reader, DocumentLayout.valuesOf(field));
+        TermsEnum tags = terms == null ? TermsEnum.EMPTY : terms.iterator();
+        Bits counted = MultiBits.getLiveDocs(reader);
+        WorkMeter meter = new WorkMeter(scope.allowance());
+        PostingsEnum documents = null;
+        for (BytesRef tag = tags.next(); tag != null; tag = tags.next()) {
+            meter.spend(TAG_BYTES + tag.length);
+            documents = tags.postings(documents, PostingsEnum.NONE);
+            if (hasAny(documents, counted)) {
+                out.optional(BytesRef.deepCopyOf(tag).bytes);
             }
-            out.optional(null);
-            return out.finish();
-        });
+        }
+        out.optional(null);
+        return out.finish();
     }
 
-    private static boolean hasAny(PostingsEnum documents, Bits counted) throws IOException {
+    private static boolean hasAny(PostingsEnum documents, @Nullable Bits counted) throws IOException {
         while (documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-            if (counted.get(documents.docID())) {
+            if (counted == null || counted.get(documents.docID())) {
                 return true;
             }
         }
@@ -67,13 +69,11 @@ record TagValuesInquiry(SchemaField field) implements Inquiry {
     }
 
     @Override
-    public SearchResult combine(List<byte[]> answers, Allowance allowance) {
+    public SearchResult combine(List<byte[]> answers, boolean mayBeBatches, Allowance allowance) {
         Set<byte[]> tags = new TreeSet<>(Arrays::compareUnsigned);
-        WorkMeter meter = new WorkMeter(allowance);
         for (byte[] answer : answers) {
-            AnswerReader in = new AnswerReader(answer);
+            AnswerReader in = new AnswerReader(answer, allowance);
             for (byte[] tag = in.optional(); tag != null; tag = in.optional()) {
-                meter.spend(TAG_BYTES + tag.length);
                 allowance.take(tags.add(tag) ? TAG_BYTES + tag.length : 0);
             }
             in.requireEnd();

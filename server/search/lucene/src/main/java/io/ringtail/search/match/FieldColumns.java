@@ -2,21 +2,12 @@ package io.ringtail.search.match;
 
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.expression.Datum;
-import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.HashMap;
-import java.util.Map;
-import org.apache.lucene.index.BinaryDocValues;
+import java.util.Arrays;
 import org.apache.lucene.index.DocValues;
-import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.NumericDocValues;
-import org.apache.lucene.index.ReaderUtil;
-import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.NumericUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,68 +15,45 @@ import org.jspecify.annotations.Nullable;
  * documents come in increasing order. Confined to the thread that runs the request.
  */
 public final class FieldColumns {
-    private record Open(NumericDocValues differences, NumericDocValues numbers, BinaryDocValues texts) {}
+    private record Open(NumericDocValues differences, HitColumns.SortColumn values) {}
 
-    private final IndexReader reader;
-    private final IndexDefinition definition;
-    private final int completeFields;
-    private final Map<String, Open> open = new HashMap<>();
-    private int segmentIndex;
-    private int segmentStart;
-    private int segmentEnd;
-    private int doc;
+    private final Matches matches;
+
+    /** By the index of the field, once it was needed in this segment. */
+    private final @Nullable Open[] open;
+
+    private @Nullable LeafReaderContext segment;
+    private int lastDoc;
 
     /** @param completeFields so many fields at the start of the schema are in all documents */
-    public FieldColumns(IndexReader reader, IndexDefinition definition, int completeFields) {
-        this.reader = reader;
-        this.definition = definition;
-        this.completeFields = completeFields;
-    }
-
-    public void moveTo(Hit hit) {
-        if (hit.doc() < segmentStart + doc || hit.doc() >= segmentEnd) {
-            segmentIndex = ReaderUtil.subIndex(hit.doc(), reader.leaves());
-            LeafReaderContext segment = reader.leaves().get(segmentIndex);
-            segmentStart = segment.docBase;
-            segmentEnd = segmentStart + segment.reader().maxDoc();
-            open.clear();
-        }
-        doc = hit.doc() - segmentStart;
+    public FieldColumns(Matches matches, int completeFields) {
+        this.matches = matches;
+        int fieldCount = matches.request.definition().fields().size();
+        open = new Open[Math.min(completeFields, fieldCount)];
     }
 
     /** The value of a field, which may be missing. Null if only the key can tell. */
-    public @Nullable Datum value(String name, boolean isFolded) {
-        try {
-            Open columns = open.get(name) instanceof Open known ? known : open(name);
-            if (columns == null
-                    || (columns.differences.advanceExact(doc)
-                            && !(isFolded && columns.differences.longValue() == DocumentLayout.DIFFERS_IN_CASE))) {
-                return null;
-            }
-            if (columns.numbers.advanceExact(doc)) {
-                return Datum.of(NumericUtils.sortableLongToDouble(columns.numbers.longValue()));
-            }
-            return columns.texts.advanceExact(doc)
-                    ? Datum.of(BytesRef.deepCopyOf(columns.texts.binaryValue()).bytes)
-                    : Datum.Absent.MISSING;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private @Nullable Open open(String name) throws IOException {
-        SchemaField field = definition.field(name);
-        if (field == null || field.index() >= completeFields || field.type() instanceof SchemaField.Vector) {
+    public @Nullable Datum value(Hit hit, @Nullable SchemaField field, boolean isFolded) throws IOException {
+        if (field == null || field.index() >= open.length || field.type() instanceof SchemaField.Vector) {
             return null;
         }
-        LeafReader segment = reader.leaves().get(segmentIndex).reader();
-        String column = DocumentLayout.sortColumnOf(field);
-        boolean isNumeric = field.type() instanceof SchemaField.Numeric;
-        Open columns = new Open(
-                DocValues.getNumeric(segment, DocumentLayout.differenceColumnOf(field)),
-                isNumeric ? DocValues.getNumeric(segment, column) : DocValues.emptyNumeric(),
-                isNumeric ? DocValues.emptyBinary() : DocValues.getBinary(segment, column));
-        open.put(name, columns);
-        return columns;
+        if (segment == null
+                || hit.doc() < lastDoc
+                || hit.doc() - segment.docBase >= segment.reader().maxDoc()) {
+            segment = matches.segmentOf(hit.doc());
+            Arrays.fill(open, null);
+        }
+        lastDoc = hit.doc();
+        Open columns = open[field.index()];
+        if (columns == null) {
+            columns = new Open(
+                    DocValues.getNumeric(segment.reader(), DocumentLayout.differenceColumnOf(field)),
+                    HitColumns.SortColumn.of(segment.reader(), field));
+            open[field.index()] = columns;
+        }
+        int doc = hit.doc() - segment.docBase;
+        boolean differs = columns.differences.advanceExact(doc)
+                && !(isFolded && columns.differences.longValue() == DocumentLayout.DIFFERS_IN_CASE);
+        return differs ? null : columns.values.value(doc);
     }
 }

@@ -17,21 +17,38 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.NumericUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what a hit consists of from the columns of one segment. Lucene's columns only move forward, so each method must
  * be called with documents in increasing order. Confined to the thread that runs the request.
  */
 final class HitColumns {
+    /** The values by which a field sorts. They are either numbers or texts. */
+    record SortColumn(
+            @Nullable NumericDocValues numbers, @Nullable BinaryDocValues texts) {
+        static SortColumn of(LeafReader segment, SchemaField field) throws IOException {
+            String name = DocumentLayout.sortColumnOf(field);
+            return new SortColumn(segment.getNumericDocValues(name), segment.getBinaryDocValues(name));
+        }
+
+        Datum value(int doc) throws IOException {
+            if (numbers != null && numbers.advanceExact(doc)) {
+                return Datum.of(NumericUtils.sortableLongToDouble(numbers.longValue()));
+            }
+            return texts != null && texts.advanceExact(doc)
+                    ? Datum.of(copy(texts.binaryValue()))
+                    : Datum.Absent.MISSING;
+        }
+    }
+
     private final IndexReader reader;
     private final LeafReaderContext segment;
     private final MatchRequest request;
     private final NumericDocValues written;
     private final NumericDocValues scores;
     private final BinaryDocValues ids;
-    private final NumericDocValues sortNumbers;
-    private final BinaryDocValues sortTexts;
-    private final boolean sortsByNumber;
+    private final SortColumn sorted;
     private final boolean sortsByAge;
     private final boolean isDescending;
 
@@ -43,14 +60,9 @@ final class HitColumns {
         written = DocValues.getNumeric(columns, DocumentLayout.WRITTEN);
         scores = DocValues.getNumeric(columns, DocumentLayout.SCORE);
         ids = DocValues.getBinary(columns, DocumentLayout.ID);
-        SchemaField field = request.order() instanceof HitOrder.ByField byField ? byField.field() : null;
-        sortsByNumber = field != null && field.type() instanceof SchemaField.Numeric;
-        sortNumbers = field != null && sortsByNumber
-                ? DocValues.getNumeric(columns, DocumentLayout.sortColumnOf(field))
-                : DocValues.emptyNumeric();
-        sortTexts = field != null && !sortsByNumber
-                ? DocValues.getBinary(columns, DocumentLayout.sortColumnOf(field))
-                : DocValues.emptyBinary();
+        sorted = request.order() instanceof HitOrder.ByField by
+                ? SortColumn.of(columns, by.field())
+                : new SortColumn(null, null);
         sortsByAge = request.order() instanceof HitOrder.ByScore && request.hasEqualScores();
         isDescending = request.order().isDescending();
     }
@@ -61,9 +73,9 @@ final class HitColumns {
      */
     void rank(MatchBatches batch, long[] ranks) throws IOException {
         int size = batch.size();
-        if (sortsByNumber) {
+        if (sorted.numbers != null) {
             // A document without the number gets the lowest rank.
-            sortNumbers.longValues(size, batch.docs(), ranks, directed(Long.MIN_VALUE));
+            sorted.numbers.longValues(size, batch.docs(), ranks, directed(Long.MIN_VALUE));
             for (int i = 0; i < size; i++) {
                 ranks[i] = directed(ranks[i]);
             }
@@ -122,19 +134,13 @@ final class HitColumns {
                 * (scores.advanceExact(doc)
                         ? Double.longBitsToDouble(scores.longValue())
                         : request.definition().settings().score());
-        return request.query().scoring() == Scoring.BM25_TANH ? StrictMath.tanh(score / 4) : score;
+        return request.query().options().scoring() == Scoring.BM25_TANH ? StrictMath.tanh(score / 4) : score;
     }
 
     private Datum sortValue(int doc, double score, double knnDistance) throws IOException {
         return switch (request.order()) {
             case HitOrder.ByScore _ -> Datum.of(score);
-            case HitOrder.ByField _
-            when sortsByNumber ->
-                sortNumbers.advanceExact(doc)
-                        ? Datum.of(NumericUtils.sortableLongToDouble(sortNumbers.longValue()))
-                        : Datum.Absent.MISSING;
-            case HitOrder.ByField _ ->
-                sortTexts.advanceExact(doc) ? Datum.of(copy(sortTexts.binaryValue())) : Datum.Absent.MISSING;
+            case HitOrder.ByField _ -> sorted.value(doc);
             case HitOrder.ByDistance(int index, boolean _) -> {
                 double distance = index == 0 && !Double.isNaN(knnDistance)
                         ? knnDistance

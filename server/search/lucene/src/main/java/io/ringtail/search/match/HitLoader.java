@@ -39,13 +39,12 @@ public final class HitLoader {
     private final Allowance allowance;
     private @Nullable Selection wantedAndIndexed;
 
-    public HitLoader(
-            Matches matches, MatchRequest request, Selection wanted, ContentSource contents, Allowance allowance) {
+    public HitLoader(Matches matches, Selection wanted, ContentSource contents) {
         this.matches = matches;
-        this.request = request;
+        request = matches.request;
         this.wanted = wanted;
         this.contents = contents;
-        this.allowance = allowance;
+        allowance = matches.allowance;
     }
 
     /**
@@ -93,7 +92,7 @@ public final class HitLoader {
     private @Nullable Loaded retest(Hit old, Content content, List<IndexableField> fields) throws IOException {
         HeapIndex alone = new HeapIndex();
         alone.add(fields);
-        Matches changed = new Matches(alone.reader(), null, request, List.of(), new TimeOnly(allowance));
+        Matches changed = new Matches(alone.reader(), request, List.of(), new TimeOnly(allowance));
         List<Hit> hits = changed.first(1).hits();
         if (hits.isEmpty()) {
             return null;

@@ -14,7 +14,7 @@ public record MatchRequest(IndexDefinition definition, ParsedQuery query, HitOrd
     /** Whether Lucene must compute the relevance of each match. Otherwise it is 1. */
     boolean needsRelevance() {
         return needsScores
-                && query.scoring() != Scoring.DOCSCORE
+                && query.options().scoring() != Scoring.DOCSCORE
                 && query.criterion().ranks();
     }
 

@@ -6,6 +6,7 @@ import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.vector.Neighbor;
+import io.ringtail.search.vector.RequestQuery;
 import io.ringtail.search.vector.VectorField;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -59,10 +60,10 @@ public final class Matches {
         void accept(Hit hit) throws IOException;
     }
 
+    final IndexReader reader;
+    final MatchRequest request;
+    final Allowance allowance;
     private final IndexSearcher searcher;
-    private final IndexReader reader;
-    private final MatchRequest request;
-    private final Allowance allowance;
     private final Query query;
     private final boolean matchesAll;
     private final boolean needsRelevance;
@@ -74,24 +75,21 @@ public final class Matches {
     /** Is kept so that several calls of {@link #behind} run the query once. */
     private @Nullable Marked marked;
 
-    /**
-     * @param scope what the matches must match beside the query, if anything
-     * @param statistics see {@link Relevance}
-     */
-    public Matches(
-            IndexReader reader, @Nullable Query scope, MatchRequest request, List<Long> statistics, Allowance allowance)
+    /** @param statistics see {@link Relevance} */
+    public Matches(IndexReader reader, MatchRequest request, List<Long> statistics, Allowance allowance)
             throws IOException {
         this.reader = reader;
         this.request = request;
         this.allowance = allowance;
         Relevance relevance = new Relevance(request, statistics, allowance);
         searcher = new IndexSearcher(reader);
+        // Lucene's cache is static, so the nodes in one process would share it, and no budget would count it.
         searcher.setQueryCache(null);
         searcher.setSimilarity(relevance);
         Criterion criterion = request.query().criterion();
         QueryTranslator translator = new QueryTranslator(searcher, relevance, allowance);
-        query = translator.translate(criterion, scope);
-        matchesAll = scope == null && criterion == Criterion.Constant.EVERYTHING;
+        query = RequestQuery.opaque(translator.translate(criterion, 1));
+        matchesAll = criterion == Criterion.Constant.EVERYTHING;
         needsRelevance = request.needsRelevance();
         windowDocs = Math.max(WINDOW_DOCS_MIN, WINDOW_WORK / Math.max(1, translator.clauseCount()));
     }
@@ -113,9 +111,15 @@ public final class Matches {
         return new Page(total, best.finish());
     }
 
-    /** Hands over all hits in no particular order. A KNN clause is not heeded. */
+    /** Hands over all hits in no particular order. */
     public void forEach(HitConsumer consumer) throws IOException {
-        forEach(query, consumer);
+        if (request.query().knn() instanceof ParsedQuery.Knn knn) {
+            for (Hit hit : nearest(knn, knn.count()).hits) {
+                consumer.accept(hit);
+            }
+        } else {
+            forEach(query, consumer);
+        }
     }
 
     private void forEach(Query of, HitConsumer consumer) throws IOException {
@@ -133,7 +137,7 @@ public final class Matches {
     }
 
     /** The nearest hits by a KNN clause, the nearest first. They stay counted in the allowance. */
-    public List<Hit> nearest(ParsedQuery.Knn knn, int count) throws IOException {
+    public Page nearest(ParsedQuery.Knn knn, int count) throws IOException {
         ParsedQuery.Distance distance = knn.distance();
         VectorField vectors = DocumentLayout.vectorsOf(distance.field());
         int asked = count == 0 ? 0 : Math.min(count, reader.numDocs()) + 1;
@@ -142,7 +146,8 @@ public final class Matches {
         hits.sort(Hit.NEAREST_FIRST);
         if (hits.size() <= count
                 || hits.get(count).distance() > hits.get(count - 1).distance()) {
-            return hits.subList(0, Math.min(count, hits.size()));
+            int kept = Math.min(count, hits.size());
+            return new Page(kept, hits.subList(0, kept));
         }
         // The last place is tied. The search has chosen by the numbers of the documents, which differ between replicas.
         TreeSet<Hit> best = new TreeSet<>(Hit.NEAREST_FIRST);
@@ -155,7 +160,7 @@ public final class Matches {
                 best.pollLast();
             }
         });
-        return List.copyOf(best);
+        return new Page(count, List.copyOf(best));
     }
 
     /** The first hits behind an id, in the order of their ids. No write changes that order. */
@@ -265,7 +270,7 @@ public final class Matches {
         }
     }
 
-    private LeafReaderContext segmentOf(int doc) {
+    LeafReaderContext segmentOf(int doc) {
         return reader.leaves().get(ReaderUtil.subIndex(doc, reader.leaves()));
     }
 

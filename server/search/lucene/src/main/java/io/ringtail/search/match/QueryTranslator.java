@@ -8,7 +8,6 @@ import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.Proximity;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.WordStemmer;
-import io.ringtail.search.vector.RequestQuery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,7 +35,6 @@ import org.apache.lucene.search.SynonymQuery;
 import org.apache.lucene.search.TermInSetQuery;
 import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.util.BytesRef;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Turns criteria into a Lucene query for one reader. Words score by relevance times their field's weight, and a pattern
@@ -72,20 +70,14 @@ final class QueryTranslator {
         this.searcher = searcher;
         this.allowance = allowance;
         meter = new WorkMeter(allowance);
-        expander = new TermExpander(searcher.getIndexReader(), allowance, meter);
-    }
-
-    /** @param scope what the matches must match too, if anything */
-    Query translate(Criterion criterion, @Nullable Query scope) throws IOException {
-        Query query = translate(criterion, 1);
-        return RequestQuery.opaque(scope == null ? query : combine(query, Occur.MUST, scope, Occur.FILTER));
+        expander = new TermExpander(searcher.getIndexReader(), allowance);
     }
 
     int clauseCount() {
         return clauseCount;
     }
 
-    private Query translate(Criterion criterion, double weight) throws IOException {
+    Query translate(Criterion criterion, double weight) throws IOException {
         return switch (criterion) {
             case Criterion.Word word -> word(word, weight);
             case Criterion.Expansion expansion -> expansion(expansion, weight);
@@ -243,7 +235,8 @@ final class QueryTranslator {
                             .flatMap(field -> forms(word, field).stream())
                             .toList()));
                 case Criterion.Expansion expansion
-                when expansion.ranks() -> sources.add(positionsOfTerms(terms(expansion)));
+                when expansion.ranks() ->
+                    sources.add(positionsOfTerms(expander.expand(expansion.fields(), expansion.pattern())));
                 case Criterion.And and
                 when and.ranks() -> sources.add(new PositionSource.AllOf(positionsOf(and.operands()), and.proximity()));
                 case Criterion.Or or
@@ -253,16 +246,6 @@ final class QueryTranslator {
             }
         }
         return sources;
-    }
-
-    private List<Term> terms(Criterion.Expansion expansion) throws IOException {
-        List<Term> terms = new ArrayList<>();
-        for (SchemaField field : expansion.fields()) {
-            for (BytesRef term : expander.expand(field, expansion.pattern())) {
-                terms.add(new Term(DocumentLayout.valuesOf(field), term));
-            }
-        }
-        return terms;
     }
 
     private PositionSource positionsOfTerms(List<Term> terms) {

@@ -3,7 +3,7 @@ package io.ringtail.search.match;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.index.IndexSnapshot;
-import io.ringtail.search.index.LiveCounts;
+import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.Scoring;
 import io.ringtail.search.schema.SchemaField;
@@ -35,16 +35,16 @@ public final class Relevance extends Similarity {
 
     private final Scoring scoring;
     private final boolean countsRepeats;
-    private final Map<String, LiveCounts.FieldSize> sizes = new HashMap<>();
+    private final Map<String, SlotDocuments.FieldSize> sizes = new HashMap<>();
     private final Map<Term, Long> documents = new HashMap<>();
 
     /** @param statistics the sums of {@link #count}; none if the scores are not used */
     Relevance(MatchRequest request, List<Long> statistics, Allowance allowance) {
-        scoring = request.query().scoring();
+        scoring = request.query().options().scoring();
         countsRepeats = !request.definition().settings().idleOptions().contains("NOFREQS");
         Iterator<Long> numbers = statistics.iterator();
         for (Term term : statistics.isEmpty() ? Set.<Term>of() : termsOf(request, allowance)) {
-            sizes.computeIfAbsent(term.field(), _ -> new LiveCounts.FieldSize(next(numbers), next(numbers)));
+            sizes.computeIfAbsent(term.field(), _ -> new SlotDocuments.FieldSize(next(numbers), next(numbers)));
             documents.put(term, next(numbers));
         }
     }
@@ -64,16 +64,16 @@ public final class Relevance extends Similarity {
         if (!request.needsRelevance()) {
             return List.of();
         }
-        LiveCounts counts = snapshot.liveCounts(slots);
+        SlotDocuments counts = snapshot.in(slots);
         List<Long> statistics = new ArrayList<>();
         Set<String> fields = new HashSet<>();
         for (Term term : termsOf(request, allowance)) {
             allowance.checkTime();
             if (fields.add(term.field())) {
-                LiveCounts.FieldSize size = counts.sizeOf(term.field());
+                SlotDocuments.FieldSize size = counts.sizeOf(term.field());
                 statistics.addAll(List.of(size.documents(), size.words()));
             }
-            statistics.add(counts.documentsWith(term));
+            statistics.add(counts.countWithAny(List.of(term)));
         }
         return statistics;
     }
@@ -113,13 +113,13 @@ public final class Relevance extends Similarity {
         };
     }
 
-    private LiveCounts.FieldSize sizeOf(String field) {
-        return sizes.getOrDefault(field, new LiveCounts.FieldSize(0, 0));
+    private SlotDocuments.FieldSize sizeOf(String field) {
+        return sizes.getOrDefault(field, new SlotDocuments.FieldSize(0, 0));
     }
 
     @Override
     public SimScorer scorer(float boost, CollectionStatistics ofNode, TermStatistics... terms) {
-        LiveCounts.FieldSize size = sizeOf(ofNode.field());
+        SlotDocuments.FieldSize size = sizeOf(ofNode.field());
         SimScorer bm25 = new BM25Similarity() {
             @Override
             protected float idf(long docFreq, long docCount) {

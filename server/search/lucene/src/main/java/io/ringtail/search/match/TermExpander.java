@@ -7,12 +7,15 @@ import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.query.TermPattern;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.Term;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.util.BytesRef;
@@ -35,13 +38,21 @@ public final class TermExpander {
     private final WorkMeter meter;
     private int termCount;
 
-    public TermExpander(IndexReader reader, Allowance allowance, WorkMeter meter) {
+    public TermExpander(IndexReader reader, Allowance allowance) {
         this.reader = reader;
         this.allowance = allowance;
-        this.meter = meter;
+        meter = new WorkMeter(allowance);
     }
 
-    public SortedSet<BytesRef> expand(SchemaField field, TermPattern pattern) throws IOException {
+    public List<Term> expand(List<SchemaField> fields, TermPattern pattern) throws IOException {
+        List<Term> terms = new ArrayList<>();
+        for (SchemaField field : fields) {
+            expand(field, pattern).forEach(term -> terms.add(new Term(DocumentLayout.valuesOf(field), term)));
+        }
+        return terms;
+    }
+
+    SortedSet<BytesRef> expand(SchemaField field, TermPattern pattern) throws IOException {
         SortedSet<BytesRef> found = new TreeSet<>();
         BytesRef first = field.type() instanceof SchemaField.Text ? DocumentLayout.firstWordTerm() : new BytesRef();
         for (LeafReaderContext segment : reader.leaves()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param knn if it is there, only so many of the criterion's matches count, the nearest ones
  * @param distances what each match yields beside its fields. The distance of the KNN clause is the first
  */
-public record ParsedQuery(Criterion criterion, @Nullable Knn knn, List<Distance> distances, Scoring scoring) {
+public record ParsedQuery(Criterion criterion, @Nullable Knn knn, List<Distance> distances, QueryOptions options) {
     /**
      * A distance with the name under which it is returned.
      *

@@ -47,8 +47,8 @@ public final class QueryOptions {
         language = definition.settings().language();
     }
 
-    /** Takes the next option if it is one of the shared ones. */
-    public boolean read(ClauseWords words) {
+    /** Takes the next option. Throws unless it is one of the shared ones. */
+    public void read(ClauseWords words) {
         if (words.takes("PARAMS")) {
             readParameters(words.counted("PARAMS", PARAMETER_WORDS_MAX));
         } else if (words.takes("DIALECT")) {
@@ -62,10 +62,13 @@ public final class QueryOptions {
             if (!format.equals("STRING")) {
                 throw SearchException.unsupported("FORMAT " + format);
             }
-        } else {
-            return readTextOption(words) || readFilter(words);
+        } else if (words.takes("WITHCOUNT") || words.takes("WITHOUTCOUNT")) {
+            // The count is always exact, so these two change nothing.
+        } else if (!readTextOption(words) && !readFilter(words)) {
+            int position = words.index();
+            throw new SearchException(
+                    "Unknown argument `" + words.name("<main>") + "` at position " + position + " for <main>");
         }
-        return true;
     }
 
     private boolean readTextOption(ClauseWords words) {
@@ -165,7 +168,7 @@ public final class QueryOptions {
         return parameters.get(name);
     }
 
-    IndexDefinition definition() {
+    public IndexDefinition definition() {
         return definition;
     }
 
@@ -188,7 +191,7 @@ public final class QueryOptions {
         return language;
     }
 
-    Scoring scoring() {
+    public Scoring scoring() {
         return scoring;
     }
 

@@ -65,7 +65,7 @@ public final class QueryParser {
                             .toList(),
                     null);
         }
-        return new ParsedQuery(criterion, knn, clauses.distances(), options.scoring());
+        return new ParsedQuery(criterion, knn, clauses.distances(), options);
     }
 
     private @Nullable Criterion expression(List<SchemaField> fields) {

@@ -39,13 +39,13 @@ final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateab
         this.target = target;
     }
 
-    float distance(int ordinal) throws IOException {
-        return kernel.distance(target, vectors.vectorValue(ordinal));
+    float distance(float[] vector) {
+        return kernel.distance(target, vector);
     }
 
     @Override
     public float score(int ordinal) throws IOException {
-        float score = -distance(ordinal);
+        float score = -distance(vectors.vectorValue(ordinal));
         return targetOrdinal == QUERY ? score : breakTies(score, ordinal);
     }
 

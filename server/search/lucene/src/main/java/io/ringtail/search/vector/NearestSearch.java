@@ -3,14 +3,11 @@ package io.ringtail.search.vector;
 import io.ringtail.search.error.Allowance;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import org.apache.lucene.index.KnnVectorValues;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.search.ConjunctionUtils;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.Scorer;
@@ -39,90 +36,64 @@ final class NearestSearch {
      */
     private final NeighborQueue nearest;
 
-    /** The same by the vectors behind the first of each document. */
-    private final NeighborQueue nearestByFurther;
-
-    private final int k;
-
     NearestSearch(int k, int beamWidth, @Nullable Weight filter, Allowance allowance) {
         allowance.take((long) k * NEIGHBOR_BYTES);
-        this.k = k;
-        nearestByFurther = new NeighborQueue(k, /* maxHeap= */ false);
         this.beamWidth = beamWidth;
         this.filter = filter;
         this.allowance = allowance;
         this.nearest = new NeighborQueue(k, /* maxHeap= */ false);
     }
 
-    void gather(LeafReaderContext segment, SegmentSearch search) throws IOException {
+    /** @param withFurther the documents that have several vectors */
+    void gather(LeafReaderContext segment, SegmentSearch search, DocIdSetIterator withFurther) throws IOException {
         LeafReader reader = segment.reader();
-        if (filter == null) {
-            if (!gatherFromGraph(segment, search, reader.getLiveDocs(), reader.numDocs())) {
-                compareAll(segment, search, DocIdSetIterator.all(reader.maxDoc()));
-            }
-            return;
-        }
-        Scorer matches = filter.scorer(segment);
-        if (matches == null) {
-            return;
-        }
-        long bytes = reader.maxDoc() / Byte.SIZE;
+        long bytes = (filter == null ? 0 : reader.maxDoc() / Byte.SIZE)
+                + (search.hasFurther() ? reader.maxDoc() / Byte.SIZE : 0);
         allowance.take(bytes);
-        FixedBitSet accepted = new FixedBitSet(reader.maxDoc());
-        accepted.or(matches.iterator());
-        if (reader.getLiveDocs() != null) {
-            reader.getLiveDocs().applyMask(accepted, 0);
-        }
-        int acceptedCount = accepted.cardinality();
-        if (!gatherFromGraph(segment, search, accepted, acceptedCount)) {
-            compareAll(segment, search, new BitSetIterator(accepted, acceptedCount));
+        FixedBitSet matches = filter == null ? null : liveMatches(segment, filter);
+        Bits accepted = matches == null ? reader.getLiveDocs() : matches;
+        int count = matches == null ? reader.numDocs() : matches.cardinality();
+        ScoreDoc[] found =
+                search.prefersGraph(beamWidth, count) ? search.searchGraph(beamWidth, accepted, count) : null;
+        if (found == null) {
+            DocIdSetIterator all =
+                    matches == null ? DocIdSetIterator.all(reader.maxDoc()) : new BitSetIterator(matches, count);
+            compareAll(segment, search, all, accepted);
+        } else if (search.hasFurther()) {
+            // A further vector may be nearer than the one in the graph.
+            FixedBitSet candidates = new FixedBitSet(reader.maxDoc());
+            candidates.or(withFurther);
+            Arrays.stream(found).forEach(hit -> candidates.set(hit.doc));
+            compareAll(segment, search, new BitSetIterator(candidates, count), accepted);
+        } else {
+            for (ScoreDoc hit : found) {
+                nearest.insertWithOverflow(segment.docBase + hit.doc, hit.score);
+            }
         }
         allowance.take(-bytes);
     }
 
-    void gatherFurther(LeafReaderContext segment, FurtherVectors further, DocIdSetIterator documents)
-            throws IOException {
-        Scorer matches = filter == null ? null : filter.scorer(segment);
-        if (filter != null && matches == null) {
-            return;
+    private static FixedBitSet liveMatches(LeafReaderContext segment, Weight filter) throws IOException {
+        FixedBitSet matches = new FixedBitSet(segment.reader().maxDoc());
+        if (filter.scorer(segment) instanceof Scorer scorer) {
+            matches.or(scorer.iterator());
         }
-        DocIdSetIterator accepted = matches == null
-                ? documents
-                : ConjunctionUtils.intersectIterators(List.of(documents, matches.iterator()));
-        Bits live = segment.reader().getLiveDocs();
-        for (int doc = accepted.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = accepted.nextDoc()) {
-            if (live == null || live.get(doc)) {
-                nearestByFurther.insertWithOverflow(segment.docBase + doc, -further.distance(doc));
-            }
+        if (segment.reader().getLiveDocs() instanceof Bits live) {
+            live.applyMask(matches, 0);
         }
+        return matches;
     }
 
-    /** Returns false if it has gathered nothing, because comparing all accepted vectors is the better way. */
-    private boolean gatherFromGraph(
-            LeafReaderContext segment, SegmentSearch search, @Nullable Bits accepted, int acceptedCount)
+    private void compareAll(
+            LeafReaderContext segment, SegmentSearch search, DocIdSetIterator docs, @Nullable Bits accepted)
             throws IOException {
-        ScoreDoc[] found = search.prefersGraph(beamWidth, acceptedCount)
-                ? search.searchGraph(beamWidth, accepted, acceptedCount)
-                : null;
-        if (found == null) {
-            return false;
-        }
-        for (ScoreDoc hit : found) {
-            nearest.insertWithOverflow(segment.docBase + hit.doc, hit.score);
-        }
-        return true;
-    }
-
-    private void compareAll(LeafReaderContext segment, SegmentSearch search, DocIdSetIterator accepted)
-            throws IOException {
-        Bits live = segment.reader().getLiveDocs();
         KnnVectorValues.DocIndexIterator withVector = search.documents();
-        for (int doc = accepted.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = accepted.nextDoc()) {
+        for (int doc = docs.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = docs.nextDoc()) {
             if (withVector.docID() < doc) {
                 withVector.advance(doc);
             }
-            if (withVector.docID() == doc && (live == null || live.get(doc))) {
-                nearest.insertWithOverflow(segment.docBase + doc, -search.distance(withVector.index()));
+            if (withVector.docID() == doc && (accepted == null || accepted.get(doc))) {
+                nearest.insertWithOverflow(segment.docBase + doc, -search.distance(withVector));
             }
         }
     }
@@ -130,15 +101,10 @@ final class NearestSearch {
     /** Ends the search, and returns what it has gathered, the nearest first. */
     List<Neighbor> finish() {
         List<Neighbor> neighbors = new ArrayList<>();
-        for (NeighborQueue queue : List.of(nearest, nearestByFurther)) {
-            while (queue.size() > 0) {
-                float distance = -queue.topScore();
-                neighbors.add(new Neighbor(queue.pop(), distance));
-            }
+        while (nearest.size() > 0) {
+            float distance = -nearest.topScore();
+            neighbors.add(new Neighbor(nearest.pop(), distance));
         }
-        neighbors.sort(Comparator.comparingDouble(Neighbor::distance).thenComparingInt(Neighbor::doc));
-        Set<Integer> seen = new HashSet<>();
-        neighbors.removeIf(neighbor -> seen.size() == k || !seen.add(neighbor.doc()));
-        return neighbors;
+        return neighbors.reversed();
     }
 }

@@ -2,8 +2,12 @@ package io.ringtail.search.vector;
 
 import io.ringtail.search.error.Allowance;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.FloatBuffer;
 import org.apache.lucene.codecs.hnsw.HnswGraphProvider;
 import org.apache.lucene.codecs.perfield.PerFieldKnnVectorsFormat;
+import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.CodecReader;
 import org.apache.lucene.index.FilterLeafReader;
 import org.apache.lucene.index.FloatVectorValues;
@@ -14,6 +18,7 @@ import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.TopKnnCollector;
 import org.apache.lucene.search.knn.KnnSearchStrategy;
 import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.apache.lucene.util.hnsw.HnswGraphSearcher;
 import org.apache.lucene.util.hnsw.OrdinalTranslatedKnnCollector;
@@ -22,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares one query vector with the vectors of one field in one segment: one by one, or along the segment's graph. It
  * checks the request's time as it goes. Documents have the numbers of the segment, and scores are negated distances.
+ *
+ * <p>Lucene gives a document one vector in a field. Its further vectors lie in a column, and in no graph.
  *
  * <p>Confined to the thread of the request.
  */
@@ -40,13 +47,17 @@ final class SegmentSearch {
 
     private final FloatVectorValues vectors;
     private final HnswGraph graph;
+    private final @Nullable BinaryDocValues further;
     private final DistanceScorer scorer;
     private final Allowance allowance;
     private long uncheckedElements;
 
-    private SegmentSearch(FloatVectorValues vectors, HnswGraph graph, DistanceScorer scorer, Allowance allowance) {
+    private SegmentSearch(
+            LeafReader segment, String field, FloatVectorValues vectors, DistanceScorer scorer, Allowance allowance)
+            throws IOException {
         this.vectors = vectors;
-        this.graph = graph;
+        graph = graphOf(segment, field);
+        further = segment.getBinaryDocValues(furtherColumnOf(field));
         this.scorer = scorer;
         this.allowance = allowance;
     }
@@ -60,8 +71,7 @@ final class SegmentSearch {
         if (vectors == null || vectors.size() == 0) {
             return null;
         }
-        return new SegmentSearch(
-                vectors, graphOf(segment, field), new DistanceScorer(vectors, metric, query), allowance);
+        return new SegmentSearch(segment, field, vectors, new DistanceScorer(vectors, metric, query), allowance);
     }
 
     /** The graph of a field that has vectors in the segment. It is empty if none was built. */
@@ -79,9 +89,31 @@ final class SegmentSearch {
         return vectors.iterator();
     }
 
-    float distance(int ordinal) throws IOException {
+    static String furtherColumnOf(String field) {
+        return field + "+";
+    }
+
+    boolean hasFurther() {
+        return further != null;
+    }
+
+    /** Of the nearest vector of the document at which {@link #documents} stands. */
+    float distance(KnnVectorValues.DocIndexIterator document) throws IOException {
         countComparisons(1);
-        return scorer.distance(ordinal);
+        float nearest = scorer.distance(vectors.vectorValue(document.index()));
+        if (further != null && further.advanceExact(document.docID())) {
+            BytesRef bytes = further.binaryValue();
+            FloatBuffer elements = ByteBuffer.wrap(bytes.bytes, bytes.offset, bytes.length)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .asFloatBuffer();
+            float[] vector = new float[vectors.dimension()];
+            while (elements.hasRemaining()) {
+                countComparisons(1);
+                elements.get(vector);
+                nearest = Math.min(nearest, scorer.distance(vector));
+            }
+        }
+        return nearest;
     }
 
     /** Whether the graph is likely to need fewer comparisons than there are accepted documents. */

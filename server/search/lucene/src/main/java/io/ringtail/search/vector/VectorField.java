@@ -2,9 +2,13 @@ package io.ringtail.search.vector;
 
 import io.ringtail.search.error.Allowance;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.OptionalDouble;
+import org.apache.lucene.document.BinaryDocValuesField;
 import org.apache.lucene.document.KnnFloatVectorField;
+import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.IndexableField;
@@ -15,6 +19,7 @@ import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.Weight;
+import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +42,16 @@ public record VectorField(String name, VectorOptions options) {
 
     /** The same for any number of vectors. */
     public List<IndexableField> indexable(List<float[]> vectors) {
-        return vectors.size() < 2
-                ? vectors.stream().map(this::indexable).toList()
-                : List.of(
-                        indexable(vectors.getFirst()),
-                        FurtherVectors.indexable(name, vectors.subList(1, vectors.size())));
+        if (vectors.size() < 2) {
+            return vectors.stream().map(this::indexable).toList();
+        }
+        ByteBuffer further = ByteBuffer.allocate((vectors.size() - 1) * options.dimensions() * Float.BYTES);
+        vectors.stream()
+                .skip(1)
+                .forEachOrdered(further.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer()::put);
+        return List.of(
+                indexable(vectors.getFirst()),
+                new BinaryDocValuesField(SegmentSearch.furtherColumnOf(name), new BytesRef(further.array())));
     }
 
     /**
@@ -64,11 +74,8 @@ public record VectorField(String name, VectorOptions options) {
         for (LeafReaderContext segment : searcher.getLeafContexts()) {
             SegmentSearch search = SegmentSearch.open(segment.reader(), name, options.metric(), query, allowance);
             if (search != null) {
-                nearest.gather(segment, search);
-            }
-            if (FurtherVectors.open(segment.reader(), name, options.metric(), query, allowance)
-                    instanceof FurtherVectors further) {
-                nearest.gatherFurther(segment, further, FurtherVectors.documents(segment.reader(), name));
+                nearest.gather(
+                        segment, search, DocValues.getBinary(segment.reader(), SegmentSearch.furtherColumnOf(name)));
             }
         }
         return nearest.finish();
@@ -88,19 +95,13 @@ public record VectorField(String name, VectorOptions options) {
     /** The distance of a document of the reader. It is empty if the document has no vector. */
     public OptionalDouble distance(float[] query, IndexReader reader, int doc) throws IOException {
         LeafReaderContext segment = reader.leaves().get(ReaderUtil.subIndex(doc, reader.leaves()));
-        FloatVectorValues vectors = segment.reader().getFloatVectorValues(name);
-        if (vectors == null) {
+        SegmentSearch search = SegmentSearch.open(segment.reader(), name, options.metric(), query, Allowance.UNLIMITED);
+        if (search == null) {
             return OptionalDouble.empty();
         }
-        KnnVectorValues.DocIndexIterator documents = vectors.iterator();
-        int docInSegment = doc - segment.docBase;
-        if (documents.advance(docInSegment) != docInSegment) {
-            return OptionalDouble.empty();
-        }
-        double first = distance(query, vectors.vectorValue(documents.index()));
-        FurtherVectors further =
-                FurtherVectors.open(segment.reader(), name, options.metric(), query, Allowance.UNLIMITED);
-        return OptionalDouble.of(further == null ? first : Math.min(first, further.distance(docInSegment)));
+        KnnVectorValues.DocIndexIterator documents = search.documents();
+        boolean hasVector = documents.advance(doc - segment.docBase) == doc - segment.docBase;
+        return hasVector ? OptionalDouble.of(search.distance(documents)) : OptionalDouble.empty();
     }
 
     /** How many vectors are in no graph, deleted ones too. A search without a filter compares them one by one. */

@@ -64,11 +64,10 @@ final class VectorRangeQuery extends RequestQuery {
         return new ConstantScoreScorerSupplier(0, scoreMode, segment.maxDoc()) {
             @Override
             public DocIdSetIterator iterator(long leadCost) throws IOException {
-                FurtherVectors further = FurtherVectors.open(segment, field, metric, center, allowance);
-                DocIdSetIterator found = further != null
+                DocIdSetIterator found = search.hasFurther()
                         ? null
                         : searchGraph(segment, search, (int) Math.min(leadCost, segment.numDocs()));
-                return found != null ? found : testEach(search, further);
+                return found != null ? found : testEach(search);
             }
 
             @Override
@@ -105,13 +104,12 @@ final class VectorRangeQuery extends RequestQuery {
         return new BitSetIterator(matches, matches.cardinality());
     }
 
-    private DocIdSetIterator testEach(SegmentSearch search, @Nullable FurtherVectors further) {
+    private DocIdSetIterator testEach(SegmentSearch search) {
         KnnVectorValues.DocIndexIterator documents = search.documents();
         return TwoPhaseIterator.asDocIdSetIterator(new TwoPhaseIterator(documents) {
             @Override
             public boolean matches() throws IOException {
-                return search.distance(documents.index()) <= radius
-                        || (further != null && further.distance(documents.docID()) <= radius);
+                return search.distance(documents) <= radius;
             }
 
             @Override

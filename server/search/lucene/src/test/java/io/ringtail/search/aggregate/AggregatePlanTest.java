@@ -45,7 +45,7 @@ class AggregatePlanTest {
                 [4 [__key p2 who Bob price 2.5]]
             LOAD * APPLY upper(@tags) AS tags LIMIT 0 1
                 [4 [name Ann age 30 city Oslo price 10 tags A,B]]
-            FILTER @name=='ann'&&@age>$least DIALECT 2 ADDSCORES
+            FILTER @name=='ann'&&@age>$least PARAMS 2 least 30 DIALECT 2 ADDSCORES
                 [4 [__score 0.5 name ann age 41]]
             APPLY @age*2 APPLY lower(1) AS x
                 [4 [age 30 @age*2 60 x nil] [age 9 @age*2 18 x nil] [age 41 @age*2 82 x nil] [x nil]]
@@ -70,9 +70,9 @@ class AggregatePlanTest {
                 [1 [$ {"age":7} age 7 next 8]]
             """);
         AggregatePlan plan = json.plan("LOAD * LOAD 2 @age $.x");
-        assertThat(plan.selection()).isEqualTo(new Selection(true, List.of("$.age", "$.x")));
-        assertThat(plan.paths()).containsExactly("$", "$.x");
-        assertThat(json.plan("LOAD 1 __key GROUPBY 0 REDUCE COUNT 0").selection())
+        assertThat(plan.loader().selection()).isEqualTo(new Selection(true, List.of("$.age", "$.x")));
+        assertThat(plan.loader().paths()).containsExactly("$", "$.x");
+        assertThat(json.plan("LOAD 1 __key GROUPBY 0 REDUCE COUNT 0").loader().selection())
                 .isEqualTo(new Selection(false, List.of()));
     }
 
@@ -144,7 +144,7 @@ class AggregatePlanTest {
 
     @Test
     void stepsSeeOnlyTheNearestRows() {
-        people.nearest = new AggregateSource.Nearest("d", 2);
+        people.nearest = 2;
         check(people, """
             LOAD 5 __key d price AS d
                 [2 [d 0.25 __key p4] [d 0.333333333333 __key p3]]

@@ -50,7 +50,7 @@ class PartialAggregationPropertyTest {
                     "tags",
                     "t" + random.nextInt(3) + ",t" + random.nextInt(3));
         }
-        index.nearest = random.nextInt(5) == 0 ? new AggregateSource.Nearest("d", random.nextInt(20)) : null;
+        index.nearest = random.nextInt(5) == 0 ? random.nextInt(20) : null;
         return index;
     }
 
@@ -77,7 +77,8 @@ class PartialAggregationPropertyTest {
                 parts.add(index.part(index.plan(request), shuffled.subList(from, to), Allowance.UNLIMITED));
                 from = to;
             }
-            assertThat(SampleIndex.show(2, index.plan(request).combine(parts, Allowance.UNLIMITED)::writeAll))
+            assertThat(SampleIndex.show(
+                            2, new AggregateResult(index.plan(request), parts, false, Allowance.UNLIMITED)::writeAll))
                     .as("seed %d: %s", seed, request)
                     .isEqualTo(index.run(request));
         }
@@ -91,11 +92,11 @@ class PartialAggregationPropertyTest {
             AggregatePlan plan = index.plan(randomRequest());
             byte[] part = index.part(plan, index.documents, Allowance.UNLIMITED);
             byte[] resized = Arrays.copyOf(part, random.nextBoolean() ? part.length + 1 : random.nextInt(part.length));
-            assertThatThrownBy(() -> plan.combine(List.of(resized), Allowance.UNLIMITED))
+            assertThatThrownBy(() -> new AggregateResult(plan, List.of(resized), false, Allowance.UNLIMITED))
                     .hasMessageContaining("malformed");
             part[random.nextInt(part.length)] = (byte) (random.nextBoolean() ? random.nextInt(6) : random.nextInt());
             try {
-                SampleIndex.show(3, plan.combine(List.of(part), Allowance.UNLIMITED)::writeAll);
+                SampleIndex.show(3, new AggregateResult(plan, List.of(part), false, Allowance.UNLIMITED)::writeAll);
             } catch (SearchException refused) {
                 assertThat(refused).hasMessageMatching(".*(malformed|Could not convert).*");
             }

@@ -14,6 +14,9 @@ import io.ringtail.search.content.DocumentId;
 import io.ringtail.search.content.Selection;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
+import io.ringtail.search.expression.Datum;
+import io.ringtail.search.match.Hit;
+import io.ringtail.search.schema.IndexDefinition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,12 +24,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** A schema and documents for tests of aggregations, with the plumbing that runs a request on them. */
-final class SampleIndex implements AggregateSource {
+final class SampleIndex {
     record Document(String key, long writtenHlc, double distance, List<Content.Value> values) {}
 
     final List<Document> documents = new ArrayList<>();
     boolean isOnJson;
-    Nearest nearest;
+
+    /** The count of a KNN clause that yields {@code d}, or null. */
+    Integer nearest;
+
     int reads;
 
     /** Adds a document from names and values in turn. Its distance is the lower the later it is added. */
@@ -40,52 +46,25 @@ final class SampleIndex implements AggregateSource {
         return this;
     }
 
-    @Override
-    public boolean isOnJson() {
-        return isOnJson;
-    }
-
-    @Override
-    public Attribute attribute(String name) {
-        String identifier = isOnJson ? "$." + name : name;
-        return switch (name) {
-            case "name" -> new Attribute(identifier, false, true, !isOnJson);
-            case "age" -> new Attribute(identifier, true, true, false);
-            case "city" -> new Attribute(identifier, false, false, false);
-            case "price" -> new Attribute(identifier, true, false, false);
-            default -> null;
-        };
-    }
-
-    @Override
-    public List<String> distanceNames() {
-        return nearest == null ? List.of() : List.of(nearest.distanceName());
-    }
-
-    @Override
-    public Nearest nearest() {
-        return nearest;
-    }
-
-    @Override
-    public byte[] parameter(String name) {
-        return name.equals("least") ? "30".getBytes(UTF_8) : null;
-    }
-
-    /** The words are separated by blanks. DIALECT stands for the shared options. */
     AggregatePlan plan(String request) {
-        List<byte[]> words = Arrays.stream(request.split(" ", -1))
+        String schema = "SCHEMA $.name AS name TEXT SORTABLE $.age AS age NUMERIC SORTABLE $.city AS city TAG"
+                + " $.price AS price NUMERIC $.v AS v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2";
+        List<byte[]> words = words(nearest == null ? request : "PARAMS 2 v x DIALECT 2 " + request);
+        words.addFirst((nearest == null ? "*" : "*=>[KNN " + nearest + " @v $v AS d]").getBytes(UTF_8));
+        return AggregateRequest.plan(
+                IndexDefinition.parse("idx", words(isOnJson ? "ON JSON " + schema : schema.replace("$.", ""))), words);
+    }
+
+    private static List<byte[]> words(String line) {
+        return Arrays.stream(line.split(" ", -1))
                 .filter(word -> !word.isEmpty())
                 .map(word -> word.getBytes(UTF_8))
-                .toList();
-        return AggregateRequest.parse(
-                        words, (all, index) -> new String(all.get(index), UTF_8).equals("DIALECT") ? 2 : 0)
-                .plan(this);
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     byte[] part(AggregatePlan plan, List<Document> matches, Allowance allowance) {
-        PartialAggregation part = plan.begin(allowance);
-        Selection selection = plan.selection();
+        PartialAggregation part = new PartialAggregation(plan, null, allowance);
+        Selection selection = plan.loader().selection();
         for (Document match : matches) {
             if (!part.maybeSkip(match.writtenHlc())) {
                 reads++;
@@ -94,9 +73,10 @@ final class SampleIndex implements AggregateSource {
                                 selection.isWhole() || selection.names().contains(new String(value.name(), UTF_8)))
                         .toList();
                 byte[] key = match.key().getBytes(UTF_8);
-                part.add(DocumentId.of(0, key, 0, key.length), match.writtenHlc(), selected, 0.5, new double[] {
-                    match.distance()
-                });
+                byte[] id = DocumentId.of(0, key, 0, key.length);
+                Hit hit = new Hit(0, id, match.writtenHlc(), 0.5, match.distance(), Datum.Absent.MISSING);
+                Content content = new Content(selected, match.writtenHlc(), Long.MAX_VALUE);
+                part.add(plan.loader().load(hit, new double[] {match.distance()}, content));
             }
         }
         return part.finish();
@@ -104,7 +84,7 @@ final class SampleIndex implements AggregateSource {
 
     AggregateResult result(String request, Allowance allowance) {
         AggregatePlan plan = plan(request);
-        return plan.combine(List.of(part(plan, documents, allowance)), allowance);
+        return new AggregateResult(plan, List.of(part(plan, documents, allowance)), false, allowance);
     }
 
     /** The reply in RESP2, or the error. */

@@ -23,7 +23,9 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.apache.lucene.document.DoubleField;
+import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
+import org.apache.lucene.util.IOFunction;
 import org.apache.lucene.util.IOUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,7 +112,7 @@ class LocalIndexTest {
     void damageIsFoundWhileSearchingAndWhenOpening() throws IOException {
         IndexHome home = committedHome();
         try (LocalIndex index = home.open("a", DEFINITION)) {
-            LocalIndex.Reading<Object> confused = _ -> {
+            IOFunction<IndexSnapshot, Object> confused = _ -> {
                 throw new IndexOutOfBoundsException();
             };
             byte[] damaged = Files.readAllBytes(dataFile());
@@ -223,7 +225,7 @@ class LocalIndexTest {
                     index.update(id(2), null, 0);
                     index.show();
                 }
-                return earlier.searcher().count(ones);
+                return new IndexSearcher(earlier.reader()).count(ones);
             });
             assertThat(seenByEarlierSearch).isEqualTo(1000);
             assertThat(index.statistics().documents()).isEqualTo(999);
@@ -232,7 +234,7 @@ class LocalIndexTest {
             int seenThroughRefresh = index.read(shown -> {
                 index.retainSlots(new BitSet());
                 index.refresh();
-                return shown.searcher().count(ones);
+                return new IndexSearcher(shown.reader()).count(ones);
             });
             assertThat(seenThroughRefresh).isEqualTo(998);
             assertThat(index.showsRecent()).isFalse();
@@ -264,7 +266,7 @@ class LocalIndexTest {
         long documents = index.statistics().documents();
         int counted = index.read(snapshot -> {
             index.close();
-            return snapshot.searcher().count(DoubleField.newExactQuery("f0", 1));
+            return new IndexSearcher(snapshot.reader()).count(DoubleField.newExactQuery("f0", 1));
         });
         assertThat(counted).isEqualTo(documents);
         merges.forEach(Runnable::run);

@@ -68,6 +68,6 @@ class InquiriesFuzzTest {
             case 1 -> index.parse("TAGVALS", SampleCluster.words("g"));
             default -> index.parse("INFO", List.of());
         };
-        index.text(inquiry.combine(List.of(answer, answer), Allowance.UNLIMITED));
+        index.text(inquiry.combine(List.of(answer, answer), false, Allowance.UNLIMITED));
     }
 }

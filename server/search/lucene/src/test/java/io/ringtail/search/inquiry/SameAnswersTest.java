@@ -129,16 +129,16 @@ class SameAnswersTest {
     private List<Integer> export(SampleCluster cluster, String request) throws IOException {
         Inquiry inquiry = cluster.parse("AGGREGATE", SampleCluster.words(request + " WITHCURSOR COUNT 7"));
         var pages =
-                (SearchResult.Paged) inquiry.combineBatches(cluster.answers(inquiry, new byte[0]), Allowance.UNLIMITED);
+                (SearchResult.Paged) inquiry.combine(cluster.answers(inquiry, new byte[0]), true, Allowance.UNLIMITED);
         StringBuilder rows = new StringBuilder();
         int batches = 1;
-        while (pages.hasMore()) {
-            assertThat(pages.bytes()).isLessThan(3 << 20);
-            if (pages.lacking(0) instanceof byte[] start) {
+        while (pages.rows().hasMore()) {
+            assertThat(pages.rows().bytes()).isLessThan(3 << 20);
+            if (pages.rows().lacking(0) instanceof byte[] start) {
                 for (int i = 100; i < 200; i++) {
                     cluster.hash("k" + i, "n " + i);
                 }
-                pages.add(cluster.answers(inquiry, start), Allowance.UNLIMITED);
+                pages.rows().add(cluster.answers(inquiry, start), Allowance.UNLIMITED);
                 batches++;
             } else {
                 rows.append(cluster.text(pages));

@@ -204,7 +204,7 @@ final class SampleCluster implements AutoCloseable, ContentSource {
     }
 
     String run(Inquiry inquiry) throws IOException {
-        return text(inquiry.combine(answers(inquiry), allowance));
+        return text(inquiry.combine(answers(inquiry), false, allowance));
     }
 
     List<byte[]> answers(Inquiry inquiry) throws IOException {
@@ -217,16 +217,9 @@ final class SampleCluster implements AutoCloseable, ContentSource {
             BitSet slots = new BitSet();
             slots.set(node * DocumentId.SLOT_COUNT / nodes.size(), (node + 1) * DocumentId.SLOT_COUNT / nodes.size());
             nodes.get(node).show();
-            answers.add(inquiry.answer(
-                    nodes.get(node),
-                    new Scope(
-                            nodes.size() == 1 ? null : slots,
-                            this,
-                            allowance,
-                            1,
-                            Integer.MAX_VALUE,
-                            List.of(),
-                            batchStart)));
+            Scope scope = new Scope(
+                    nodes.size() == 1 ? null : slots, this, allowance, 1, Integer.MAX_VALUE, List.of(), batchStart);
+            answers.add(nodes.get(node).read(snapshot -> inquiry.answer(snapshot, scope)));
         }
         return answers;
     }
@@ -236,7 +229,7 @@ final class SampleCluster implements AutoCloseable, ContentSource {
         writer.protocolVersion(protocolVersion);
         switch (result) {
             case SearchResult.Whole whole -> whole.write(writer);
-            case SearchResult.Paged paged -> paged.writeNext(writer, 0);
+            case SearchResult.Paged paged -> paged.rows().writeNext(writer, 0);
         }
         ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
         decoder.feed(Unpooled.wrappedBuffer(writer.takeBytes()));

@@ -4,9 +4,9 @@ import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.protocol.ReplyWriter;
+import io.ringtail.search.aggregate.AggregateResult;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
-import io.ringtail.search.inquiry.SearchResult;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,10 +26,6 @@ final class Cursors {
 
     private static final int NODE_BITS = 20;
     private static final int RANDOM_BITS = 32;
-
-    /** @param bytes that the budget counts for it */
-    private record Cursor(
-            long id, IndexRequest request, IndexEntry index, SearchResult.Paged rows, long bytes, long usedNanos) {}
 
     private final Searches searches;
 
@@ -62,7 +58,7 @@ final class Cursors {
     }
 
     /** Replies with the first page. */
-    void open(IndexRequest request, IndexEntry index, SearchResult.Paged rows, CompletableFuture<byte[]> reply) {
+    void open(IndexRequest request, IndexEntry index, AggregateResult rows, CompletableFuture<byte[]> reply) {
         if (open.size() >= COUNT_MAX) {
             throw new SearchException("Too many cursors allocated for index");
         }
@@ -71,7 +67,7 @@ final class Cursors {
             id = (selfId & ((1L << NODE_BITS) - 1)) << RANDOM_BITS
                     | ThreadLocalRandom.current().nextLong(1, 1L << RANDOM_BITS);
         } while (open.containsKey(id));
-        new PageRead(new Cursor(id, request, index, rows, 0, 0), 0, request.protocolVersion()).begin(true, reply);
+        new Cursor(id, request, index, rows).read(0, request.protocolVersion(), reply);
     }
 
     /** Returns false if there is no such cursor here. */
@@ -80,76 +76,72 @@ final class Cursors {
         if (cursor != null && request.deletes()) {
             reply.complete(IndexEntry.bytes("+OK\r\n"));
         } else if (cursor != null) {
-            new PageRead(cursor, request.count(), request.protocolVersion()).begin(false, reply);
+            cursor.read(request.count(), request.protocolVersion(), reply);
         }
         return cursor != null;
     }
 
-    /** Gathers and writes one page. Used by one thread at a time. */
-    private final class PageRead {
-        private final Cursor cursor;
-        private final int count;
-        private final int protocolVersion;
-        private final CompletableFuture<byte[]> page = new CompletableFuture<>();
+    /** Used by the thread that has taken it out of the open cursors, and then by the threads that gather its page. */
+    private final class Cursor {
+        private final long id;
+        private final IndexRequest request;
+        private final IndexEntry index;
+        private final AggregateResult rows;
+        private boolean isKnownToClient;
         private long countedBytes;
-        private @Nullable Allowance timer;
+        private volatile long usedNanos;
 
-        PageRead(Cursor cursor, int count, int protocolVersion) {
-            this.cursor = cursor;
-            this.count = count;
-            this.protocolVersion = protocolVersion;
+        Cursor(long id, IndexRequest request, IndexEntry index, AggregateResult rows) {
+            this.id = id;
+            this.request = request;
+            this.index = index;
+            this.rows = rows;
         }
 
         /** A later page that fails can be asked for again. After a failed first page nobody knows the cursor. */
-        void begin(boolean isFirst, CompletableFuture<byte[]> reply) {
+        void read(int count, int protocolVersion, CompletableFuture<byte[]> reply) {
+            CompletableFuture<byte[]> page = new CompletableFuture<>();
             var unused = page.whenComplete((bytes, failure) -> {
-                boolean isKept = cursor.rows.hasMore() && (failure == null || !isFirst);
-                recount(isKept ? heldBytes() : 0);
+                isKnownToClient |= failure == null;
+                boolean isKept = isKnownToClient && rows.hasMore();
+                recount(isKept);
                 if (isKept) {
-                    open.put(
-                            cursor.id,
-                            new Cursor(
-                                    cursor.id,
-                                    cursor.request,
-                                    cursor.index,
-                                    cursor.rows,
-                                    countedBytes,
-                                    loop.nanoTime()));
+                    usedNanos = loop.nanoTime();
+                    open.put(id, this);
                 }
                 boolean ignored = failure == null ? reply.complete(bytes) : reply.completeExceptionally(failure);
             });
-            searches.threads.runHere(this::proceed, error -> page.completeExceptionally(new SearchException(error)));
+            searches.threads.runHere(
+                    () -> proceed(count, protocolVersion, null, page),
+                    error -> page.completeExceptionally(new SearchException(error)));
         }
 
-        private void proceed() {
-            if (cursor.rows.lacking(count) instanceof byte[] start) {
-                recount(heldBytes());
+        /** @param timer of the first batch. It bounds the whole page, however few rows a FILTER keeps */
+        private void proceed(
+                int count, int protocolVersion, @Nullable Allowance timer, CompletableFuture<byte[]> page) {
+            if (rows.lacking(count) instanceof byte[] start) {
+                recount(true);
                 ScatterGather.NextBatch batch = new ScatterGather.NextBatch(start, (answers, allowance) -> {
-                    cursor.rows.add(answers, allowance);
-                    // The time of the first batch is that of the whole page, however few rows a FILTER keeps.
-                    timer = timer == null ? allowance : timer;
-                    timer.checkTime();
-                    proceed();
+                    rows.add(answers, allowance);
+                    Allowance first = timer == null ? allowance : timer;
+                    first.checkTime();
+                    proceed(count, protocolVersion, first, page);
                 });
-                loop.execute(() -> new ScatterGather(searches, cursor.request, cursor.index, batch, page).beginRound());
+                loop.execute(() -> new ScatterGather(searches, request, index, batch, page).beginRound());
                 return;
             }
             ReplyWriter out = new ReplyWriter();
             out.protocolVersion(protocolVersion);
             out.arrayHeader(2);
-            cursor.rows.writeNext(out, count);
-            out.integer(cursor.rows.hasMore() ? cursor.id : 0);
+            rows.writeNext(out, count);
+            out.integer(rows.hasMore() ? id : 0);
             page.complete(out.takeBytes());
         }
 
-        private long heldBytes() {
-            return cursor.rows.bytes()
-                    + cursor.request.words().stream()
-                            .mapToLong(word -> word.length)
-                            .sum();
-        }
-
-        private void recount(long bytes) {
+        void recount(boolean isHeld) {
+            long wordBytes =
+                    request.words().stream().mapToLong(word -> word.length).sum();
+            long bytes = isHeld ? rows.bytes() + wordBytes : 0;
             memory.add(bytes - countedBytes);
             countedBytes = bytes;
         }
@@ -160,7 +152,7 @@ final class Cursors {
         if (cursor == null || cursor.index.id() != indexId || !open.remove(id, cursor)) {
             return null;
         }
-        memory.add(-cursor.bytes);
+        cursor.recount(false);
         return cursor;
     }
 

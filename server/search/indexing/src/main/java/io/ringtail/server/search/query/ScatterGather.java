@@ -263,14 +263,15 @@ final class ScatterGather {
                 batch.taker.accept(all, allowance);
                 return;
             }
-            switch (hasRounds ? inquiry.combineBatches(all, allowance) : inquiry.combine(all, allowance)) {
+            switch (inquiry.combine(all, hasRounds, allowance)) {
                 case SearchResult.Whole whole -> {
                     ReplyWriter out = new ReplyWriter();
                     out.protocolVersion(request.protocolVersion());
                     whole.write(out);
                     reply.complete(out.takeBytes());
                 }
-                case SearchResult.Paged paged -> searches.cursors.open(request, current.index.entry(), paged, reply);
+                case SearchResult.Paged paged ->
+                    searches.cursors.open(request, current.index.entry(), paged.rows(), reply);
             }
         }
     }

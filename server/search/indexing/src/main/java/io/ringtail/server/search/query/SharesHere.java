@@ -154,12 +154,12 @@ public record SharesHere(
                     round == null ? null : round.batchStart());
             List<Long> statistics =
                     round != null && slots != null && round.statistics().isEmpty()
-                            ? inquiry.statistics(work.index.local(), scope)
+                            ? work.index.local().read(snapshot -> inquiry.statistics(snapshot, scope))
                             : List.of();
             if (!statistics.isEmpty()) {
                 return isOvertaken(ready, work) ? share.refused(Reason.BUSY, CHANGING) : new Share.Counted(statistics);
             }
-            byte[] answer = inquiry.answer(work.index.local(), scope);
+            byte[] answer = work.index.local().read(snapshot -> inquiry.answer(snapshot, scope));
             if (answer.length > threads.memory().valueBytesMax()) {
                 return new Share.Failed(threads.memory().refusal(answer.length));
             }
