@@ -86,6 +86,25 @@ class SearchRulesTest {
     }
 
     @Test
+    void afterACrashANewFieldNeverAnswersForAPartOfTheKeys() {
+        try (Stage stage = Stage.withSearch(1)) {
+            int keys = 3_000;
+            for (int i = 0; i < keys; i++) {
+                assertThat(stage.ask(0, "HSET k" + i + " n 1 t a")).isEqualTo("2");
+            }
+            assertThat(stage.ask(0, CREATE)).isEqualTo("OK");
+            stage.pass(SAVE_MILLIS);
+            assertThat(stage.ask(0, "FT.ALTER i SCHEMA ADD t TAG")).isEqualTo("OK");
+
+            // The node is down for longer than searches wait for a young definition.
+            stage.crash(0, SAVE_MILLIS);
+            stage.pass(SAVE_MILLIS + 1);
+
+            assertThat(stage.insist(0, "FT.SEARCH i @t:{a} LIMIT 0 0")).isEqualTo("" + keys);
+        }
+    }
+
+    @Test
     void aKeyIsFoundAgainWhenAWrongClockIsSetBack() {
         try (Stage stage = Stage.withSearch(1)) {
             assertThat(stage.ask(0, CREATE + ";HSET k n 1;EXPIRE k 3600;" + SEARCH))

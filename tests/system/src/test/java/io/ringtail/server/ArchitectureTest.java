@@ -910,6 +910,7 @@ class ArchitectureTest {
                             "search.error",
                             "search.index",
                             "search.inquiry",
+                            "search.match",
                             "search.schema",
                             "server.command",
                             "server.command.json",

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.server.net.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +137,35 @@ class SearchInClusterTest {
             assertThat(Pattern.compile("d:\\d+").matcher(rows).results().map(each -> each.group()))
                     .hasSize(KEYS)
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void aSlowSearchEndsWhileAHashWithoutACountKeepsLosingFields() throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(directory, 2);
+                RawClient slow = new RawClient(cluster.port(0))) {
+            String fields =
+                    IntStream.range(0, 1000).mapToObj(i -> " f" + i + " TAG").collect(Collectors.joining());
+            assertThat(ask(cluster, 0, "FT.CREATE i SCHEMA t TAG" + fields)).isEqualTo("+OK");
+            ask(cluster, 0, "HSET busy gone 1 filler " + "x".repeat(30_000) + fields);
+            ask(cluster, 0, "HPEXPIRE busy 1 FIELDS 1 gone");
+            ask(cluster, 0, "HSET calm t a text " + "x".repeat(400_000) + " part " + "x".repeat(100_000) + "y");
+            assertThat(ask(cluster, 0, "FT.SEARCH i * LIMIT 0 0")).isEqualTo("[:2]");
+
+            String request = "FT.AGGREGATE i @t:{a} TIMEOUT 0 LOAD 2 text part FILTER contains(@text,@part)";
+            FutureTask<String> search = new FutureTask<>(() -> slow.ask(request.split(" ")));
+            Thread.ofVirtual().start(search);
+            AtomicInteger removed = new AtomicInteger();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(100))
+                    .until(() -> {
+                        assertThat(ask(cluster, 0, "HDEL busy f" + removed.getAndIncrement()))
+                                .isEqualTo(":1");
+                        return search.isDone();
+                    });
+
+            assertThat(search.resultNow()).isEqualTo("[:1]");
         }
     }
 }

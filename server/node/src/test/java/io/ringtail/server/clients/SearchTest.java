@@ -257,6 +257,7 @@ class SearchTest {
         for (String typed : List.of("red", "ed", "rxed", "rad")) {
             assertThat(ask("FT.SUGGET s " + typed + " FUZZY")).isEqualTo("[$Redux, $Redis]");
         }
+        assertThat(ask("FT.SUGGET none rad")).isEqualTo(ask("GET none"));
         assertThat(ask("FT.SUGGET s rad")).isEqualTo("[]");
         assertThat(ask("FT.SUGADD s Redux inf")).isEqualTo("-ERR invalid score");
         assertThat(ask("FT.SUGDEL s Red")).isEqualTo(":0");

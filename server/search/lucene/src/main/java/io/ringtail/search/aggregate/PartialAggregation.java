@@ -3,8 +3,8 @@ package io.ringtail.search.aggregate;
 import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.Datum;
-import io.ringtail.search.match.FieldColumns;
 import io.ringtail.search.match.Hit;
+import io.ringtail.search.match.HitColumns;
 import io.ringtail.search.match.HitLoader;
 import io.ringtail.search.match.Matches;
 import java.io.IOException;
@@ -47,7 +47,9 @@ public final class PartialAggregation {
     }
 
     /** Runs the first stage on the matches. It reads a key only if the index lacks a value that is needed. */
-    public void addAll(Matches all, FieldColumns columns, HitLoader keys) throws IOException {
+    public void addAll(Matches all) throws IOException {
+        HitColumns columns = all.columns();
+        HitLoader keys = new HitLoader(all, loader.selection());
         Matches.HitConsumer feed = hit -> {
             if (!maybeSkip(hit.writtenHlc())
                     && !maybeAddIndexed(hit, all.distances(hit), columns)
@@ -83,7 +85,7 @@ public final class PartialAggregation {
     }
 
     /** Returns false, and does nothing, if the key is needed. */
-    private boolean maybeAddIndexed(Hit hit, double[] distances, FieldColumns columns) throws IOException {
+    private boolean maybeAddIndexed(Hit hit, double[] distances, HitColumns columns) throws IOException {
         AggregateRow keys =
                 sortColumns.isEmpty() ? null : loader.loadIndexed(hit, distances, columns, sortColumns::get);
         if (keys != null && state.drops(keys)) {

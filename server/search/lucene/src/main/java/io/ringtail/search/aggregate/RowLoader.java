@@ -5,8 +5,8 @@ import io.ringtail.search.content.DocumentId;
 import io.ringtail.search.content.Selection;
 import io.ringtail.search.expression.Datum;
 import io.ringtail.search.expression.JsonMatches;
-import io.ringtail.search.match.FieldColumns;
 import io.ringtail.search.match.Hit;
+import io.ringtail.search.match.HitColumns;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.LowerCase;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public record RowLoader(
 
     /** Loads some columns without the key, and leaves the others missing. Null if the index lacks one of them. */
     @Nullable
-    AggregateRow loadIndexed(Hit hit, double[] distances, FieldColumns indexed, IntPredicate isWanted)
+    AggregateRow loadIndexed(Hit hit, double[] distances, HitColumns indexed, IntPredicate isWanted)
             throws IOException {
         Datum[] values = new Datum[origins.size()];
         for (int column = 0; column < values.length; column++) {

@@ -129,7 +129,7 @@ public record DocumentMapper(IndexDefinition definition) {
         return filter.condition().accepts(DocumentId.key(id), properties);
     }
 
-    private Datum datum(Map<String, byte[]> values, @Nullable String identifier) {
+    public Datum datum(Map<String, byte[]> values, @Nullable String identifier) {
         byte[] value = identifier == null ? null : values.get(identifier);
         if (value == null) {
             return Datum.Absent.MISSING;

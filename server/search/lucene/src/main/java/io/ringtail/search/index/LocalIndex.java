@@ -144,11 +144,6 @@ public final class LocalIndex implements Closeable {
         return wasOutdated;
     }
 
-    /** Whether the key has a document, refreshed or not. */
-    public boolean contains(byte[] id) throws IOException {
-        return asIndexer(() -> documents.find(id) != null);
-    }
-
     /** Deletes the documents of all other slots. Cheap if there are none. */
     public void retainSlots(BitSet retained) throws IOException {
         asIndexer(() -> {

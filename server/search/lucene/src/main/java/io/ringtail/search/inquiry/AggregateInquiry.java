@@ -5,10 +5,9 @@ import io.ringtail.search.aggregate.AggregateResult;
 import io.ringtail.search.aggregate.PartialAggregation;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexSnapshot;
-import io.ringtail.search.match.FieldColumns;
-import io.ringtail.search.match.HitLoader;
 import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.match.Matches;
+import io.ringtail.search.match.Scope;
 import java.io.IOException;
 import java.util.List;
 
@@ -23,10 +22,9 @@ record AggregateInquiry(MatchRequest matching, AggregatePlan plan) implements In
 
     @Override
     public byte[] answer(IndexSnapshot snapshot, Scope scope) throws IOException {
-        Matches matches = scope.matches(snapshot, matching);
-        HitLoader keys = new HitLoader(matches, plan.loader().selection(), scope.contents());
+
         PartialAggregation part = new PartialAggregation(plan, scope.batchStart(), scope.allowance());
-        part.addAll(matches, new FieldColumns(matches, scope.completeFields()), keys);
+        part.addAll(Matches.of(snapshot, matching, scope));
         return part.finish();
     }
 

@@ -3,6 +3,7 @@ package io.ringtail.search.inquiry;
 import io.ringtail.protocol.DoubleText;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexSnapshot;
+import io.ringtail.search.match.Scope;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.query.Proximity;

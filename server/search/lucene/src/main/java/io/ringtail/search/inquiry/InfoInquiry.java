@@ -6,6 +6,7 @@ import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.index.IndexStatistics;
 import io.ringtail.search.index.IndexingFailures;
+import io.ringtail.search.match.Scope;
 import io.ringtail.search.schema.IndexDefinition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

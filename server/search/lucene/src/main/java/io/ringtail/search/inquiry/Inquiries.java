@@ -6,6 +6,7 @@ import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.match.HitOrder;
 import io.ringtail.search.match.MatchRequest;
+import io.ringtail.search.query.Scoring;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import java.util.List;
@@ -27,6 +28,9 @@ public final class Inquiries {
         requireWords(!words.isEmpty(), "ft.aggregate");
         AggregatePlan plan = AggregateRequest.plan(definition, words);
         boolean needsScores = plan.loader().needsScores();
+        if (needsScores && plan.query().options().scoring() == Scoring.BM25_NORM) {
+            throw SearchException.unsupported("BM25STD.NORM with ADDSCORES");
+        }
         return new AggregateInquiry(
                 new MatchRequest(definition, plan.query(), new HitOrder.ByScore(), needsScores), plan);
     }

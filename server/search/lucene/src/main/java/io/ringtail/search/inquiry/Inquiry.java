@@ -4,6 +4,7 @@ import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.match.Relevance;
+import io.ringtail.search.match.Scope;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,9 @@ public interface Inquiry {
 
     /** So many suffice for an answer that may lack keys, but has none that the query excludes. */
     default int fieldsNegated() {
-        return matching() instanceof MatchRequest asked ? asked.query().fieldsNegated() : 0;
+        return matching() instanceof MatchRequest asked
+                ? asked.query().criterion().fieldsNegated()
+                : 0;
     }
 
     /** Numbers that must be added up over all slots before any node can answer. Empty if there are none. */

@@ -9,7 +9,9 @@ import io.ringtail.search.match.HitLoader;
 import io.ringtail.search.match.HitOrder;
 import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.match.Matches;
+import io.ringtail.search.match.Scope;
 import io.ringtail.search.query.ParsedQuery;
+import io.ringtail.search.query.Scoring;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,8 +40,8 @@ record SearchInquiry(MatchRequest matching, Projection projection, Set<SearchRep
     /** If rows are dropped because their keys have changed, the search is repeated with spare hits to fill the page. */
     @Override
     public byte[] answer(IndexSnapshot snapshot, Scope scope) throws IOException {
-        Matches matches = scope.matches(snapshot, matching);
-        HitLoader loader = new HitLoader(matches, projection.selection(), scope.contents());
+        Matches matches = Matches.of(snapshot, matching, scope);
+        HitLoader loader = new HitLoader(matches, projection.selection());
         AnswerWriter out = new AnswerWriter(scope.allowance());
         ParsedQuery.Knn knn = matching.query().knn();
         int wanted = rowsWanted(knn);
@@ -99,6 +101,9 @@ record SearchInquiry(MatchRequest matching, Projection projection, Set<SearchRep
         }
         rows.sort(Comparator.comparing(SearchRow::hit, matching.order()));
         int to = Math.min(rows.size(), offset + limit);
-        return new SearchReply(parts, matching.order(), total, rows.subList(Math.min(offset, to), to));
+        boolean isNormalized = matching.query().options().scoring() == Scoring.BM25_NORM && !rows.isEmpty();
+        double highest = isNormalized ? rows.getFirst().hit().score() : 1;
+        List<SearchRow> page = rows.subList(Math.min(offset, to), to);
+        return new SearchReply(parts, matching.order(), total, page, highest > 0 ? highest : 1);
     }
 }

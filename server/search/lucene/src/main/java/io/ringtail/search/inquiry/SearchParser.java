@@ -7,6 +7,7 @@ import io.ringtail.search.match.MatchRequest;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.query.QueryOptions;
 import io.ringtail.search.query.QueryParser;
+import io.ringtail.search.query.Scoring;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import java.util.EnumSet;
@@ -63,6 +64,9 @@ final class SearchParser {
         }
         boolean needsScores =
                 parts.contains(SearchReply.Part.SCORE) || (order instanceof HitOrder.ByScore && limit > 0);
+        if (needsScores && options.scoring() == Scoring.BM25_NORM && !(order instanceof HitOrder.ByScore)) {
+            throw SearchException.unsupported("BM25STD.NORM with WITHSCORES in another order");
+        }
         MatchRequest matching = new MatchRequest(definition, query, order, needsScores);
         Map<String, String> shown = parts.contains(SearchReply.Part.FIELDS) ? returned : Map.of();
         Projection projection = new Projection(matching, shown, parts.contains(SearchReply.Part.PAYLOAD), excerpts);
@@ -88,9 +92,7 @@ final class SearchParser {
             parts.add(SearchReply.Part.PAYLOAD);
         } else if (words.takes("WITHSORTKEYS")) {
             parts.add(SearchReply.Part.SORT_KEY);
-        } else if (words.takes("PAYLOAD")) {
-            // Only the scorer HAMMING would read it.
-            words.bytes("PAYLOAD");
+
         } else if (!excerpts.read(words)) {
             options.read(words);
         }

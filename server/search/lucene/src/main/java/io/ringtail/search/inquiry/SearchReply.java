@@ -14,7 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The reply to FT.SEARCH, in RESP2 or RESP3. Immutable. */
-record SearchReply(Set<Part> parts, HitOrder order, long total, List<SearchRow> rows) implements SearchResult.Whole {
+record SearchReply(Set<Part> parts, HitOrder order, long total, List<SearchRow> rows, double scoreDivisor)
+        implements SearchResult.Whole {
     /** What a row has beside its key, in the order of the reply. */
     enum Part {
         SCORE,
@@ -30,7 +31,7 @@ record SearchReply(Set<Part> parts, HitOrder order, long total, List<SearchRow> 
         for (Part part : parts) {
             switch (part) {
                 case SCORE ->
-                    frame.addPart("score", row -> reply.doubleValue(row.hit().score()));
+                    frame.addPart("score", row -> reply.doubleValue(row.hit().score() / scoreDivisor));
                 case PAYLOAD -> frame.addPart("payload", row -> bulkOrNull(row.payload(), reply));
                 case SORT_KEY -> frame.addPart("sortkey", row -> bulkOrNull(sortKey(row.hit()), reply));
                 case FIELDS -> frame.addPart("extra_attributes", row -> writeFields(row.namesAndValues(), reply));

@@ -11,6 +11,7 @@ import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.match.EditDistance;
 import io.ringtail.search.match.HitOrder;
 import io.ringtail.search.match.MatchRequest;
+import io.ringtail.search.match.Scope;
 import io.ringtail.search.match.TermExpander;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;

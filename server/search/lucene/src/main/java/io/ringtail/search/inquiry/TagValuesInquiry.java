@@ -6,6 +6,7 @@ import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.index.IndexSnapshot;
+import io.ringtail.search.match.Scope;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
 import java.util.Arrays;

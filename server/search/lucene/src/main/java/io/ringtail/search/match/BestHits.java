@@ -6,9 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
-import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.ReaderUtil;
 import org.apache.lucene.util.LongHeap;
 
 /**
@@ -25,8 +22,8 @@ final class BestHits {
     /** Of a hit with its place in the heaps, beside its id and its sort value. */
     private static final int HIT_BYTES = 96;
 
-    private final IndexReader reader;
-    private final MatchRequest request;
+    private final HitColumns columns;
+    private final HitOrder order;
     private final int countMax;
     private final Allowance allowance;
     private final LongHeap bestRanks;
@@ -44,13 +41,13 @@ final class BestHits {
     private int rankedCount;
 
     /** @param countMax positive */
-    BestHits(IndexReader reader, MatchRequest request, int countMax, Allowance allowance) {
-        this.reader = reader;
-        this.request = request;
+    BestHits(HitColumns columns, HitOrder order, int countMax, Allowance allowance) {
+        this.columns = columns;
+        this.order = order;
         this.countMax = countMax;
         this.allowance = allowance;
         bestRanks = new LongHeap(Math.min(countMax, FIRST_BATCH_SIZE));
-        worstFirst = new PriorityQueue<>(request.order().reversed());
+        worstFirst = new PriorityQueue<>(order.reversed());
     }
 
     static long heapBytes(Hit hit) {
@@ -80,7 +77,7 @@ final class BestHits {
         dropOutranked();
         admitBatch();
         List<Hit> hits = new ArrayList<>(worstFirst);
-        hits.sort(request.order());
+        hits.sort(order);
         return hits;
     }
 
@@ -122,14 +119,8 @@ final class BestHits {
 
     private void admitBatch() throws IOException {
         long bytes = 0;
-        int next = 0;
-        while (next < batchSize) {
-            LeafReaderContext segment = reader.leaves().get(ReaderUtil.subIndex(docs[next], reader.leaves()));
-            HitColumns columns = new HitColumns(reader, segment, request);
-            int end = segment.docBase + segment.reader().maxDoc();
-            for (; next < batchSize && docs[next] < end; next++) {
-                bytes += admit(columns.hit(docs[next] - segment.docBase, relevances[next], Double.NaN));
-            }
+        for (int i = 0; i < batchSize; i++) {
+            bytes += admit(columns.hit(docs[i], relevances[i], Double.NaN));
         }
         batchSize = 0;
         rankedCount = 0;
@@ -138,7 +129,7 @@ final class BestHits {
 
     /** Returns by how many bytes the kept hits have grown. */
     private long admit(Hit hit) {
-        if (worstFirst.size() == countMax && request.order().compare(hit, worstFirst.element()) >= 0) {
+        if (worstFirst.size() == countMax && order.compare(hit, worstFirst.element()) >= 0) {
             return 0;
         }
         worstFirst.add(hit);

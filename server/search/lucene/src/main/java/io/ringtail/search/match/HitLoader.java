@@ -39,12 +39,12 @@ public final class HitLoader {
     private final Allowance allowance;
     private @Nullable Selection wantedAndIndexed;
 
-    public HitLoader(Matches matches, Selection wanted, ContentSource contents) {
+    public HitLoader(Matches matches, Selection wanted) {
         this.matches = matches;
         request = matches.request;
         this.wanted = wanted;
-        this.contents = contents;
-        allowance = matches.allowance;
+        contents = matches.scope.contents();
+        allowance = matches.scope.allowance();
     }
 
     /**
@@ -92,7 +92,8 @@ public final class HitLoader {
     private @Nullable Loaded retest(Hit old, Content content, List<IndexableField> fields) throws IOException {
         HeapIndex alone = new HeapIndex();
         alone.add(fields);
-        Matches changed = new Matches(alone.reader(), request, List.of(), new TimeOnly(allowance));
+        Scope ofKey = new Scope(null, contents, new TimeOnly(allowance), 1, 0, List.of(), null);
+        Matches changed = new Matches(alone.reader(), request, List.of(), ofKey);
         List<Hit> hits = changed.first(1).hits();
         if (hits.isEmpty()) {
             return null;

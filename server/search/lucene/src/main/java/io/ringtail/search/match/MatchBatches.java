@@ -18,25 +18,27 @@ final class MatchBatches implements LeafCollector {
     /** Takes the matches of one segment, in the order of their documents. */
     @FunctionalInterface
     interface Sink {
-        void accept(MatchBatches batch) throws IOException;
+        void accept(int docBase, MatchBatches batch) throws IOException;
     }
 
     private final boolean needsRelevance;
+    private final Sink sink;
     private final int[] docs = new int[SIZE_MAX];
     private final float[] relevances;
     private int size;
     private long total;
-    private Sink sink = _ -> {};
+    private int docBase;
     private @Nullable Scorable scorer;
 
-    MatchBatches(boolean needsRelevance) {
+    MatchBatches(boolean needsRelevance, Sink sink) {
+        this.sink = sink;
         this.needsRelevance = needsRelevance;
         relevances = new float[needsRelevance ? SIZE_MAX : 0];
     }
 
     /** The segment ends with {@link #finish}. */
-    void beginSegment(Sink ofSegment) {
-        sink = ofSegment;
+    void beginSegment(int firstDoc) {
+        docBase = firstDoc;
     }
 
     @Override
@@ -74,7 +76,7 @@ final class MatchBatches implements LeafCollector {
 
     private void passOn() throws IOException {
         if (size > 0) {
-            sink.accept(this);
+            sink.accept(docBase, this);
             total += size;
             size = 0;
         }

@@ -4,6 +4,8 @@ import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.query.Scoring;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.IndexSettings;
+import io.ringtail.search.schema.SchemaField;
+import java.util.stream.Stream;
 
 /**
  * What is asked of the matches of a query. Immutable.
@@ -19,13 +21,18 @@ public record MatchRequest(IndexDefinition definition, ParsedQuery query, HitOrd
     }
 
     boolean hasEqualScores() {
-        return !needsRelevance() && definition.identifier(IndexSettings.SpecialField.SCORE_FIELD) == null;
+        return !needsRelevance()
+                && query.options().scoring() != Scoring.HAMMING
+                && definition.identifier(IndexSettings.SpecialField.SCORE_FIELD) == null;
     }
 
     /** So many fields at the start of the schema suffice to find and to sort the matches. */
     public int fieldsNeeded() {
-        return Math.max(
-                query.fieldsNeeded(),
-                order instanceof HitOrder.ByField by ? by.field().index() + 1 : 0);
+        Stream<SchemaField> sorted = order instanceof HitOrder.ByField by ? Stream.of(by.field()) : Stream.empty();
+        Stream<SchemaField> measured = query.distances().stream().map(ParsedQuery.Distance::field);
+        return Stream.concat(query.criterion().fieldsRead(), Stream.concat(sorted, measured))
+                .mapToInt(field -> field.index() + 1)
+                .max()
+                .orElse(0);
     }
 }

@@ -3,6 +3,7 @@ package io.ringtail.search.match;
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.WorkMeter;
+import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.vector.Neighbor;
@@ -34,7 +35,6 @@ import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
-import org.apache.lucene.util.IOFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The matches of one query in one reader. Confined to the thread that runs the request. */
@@ -60,9 +60,10 @@ public final class Matches {
         void accept(Hit hit) throws IOException;
     }
 
-    final IndexReader reader;
     final MatchRequest request;
-    final Allowance allowance;
+    final Scope scope;
+    private final IndexReader reader;
+    private final Allowance allowance;
     private final IndexSearcher searcher;
     private final Query query;
     private final boolean matchesAll;
@@ -75,12 +76,19 @@ public final class Matches {
     /** Is kept so that several calls of {@link #behind} run the query once. */
     private @Nullable Marked marked;
 
+    public static Matches of(IndexSnapshot snapshot, MatchRequest request, Scope scope) throws IOException {
+        List<Long> sums = scope.statistics().isEmpty()
+                ? Relevance.count(request, snapshot, null, scope.allowance())
+                : scope.statistics();
+        return new Matches(snapshot.in(scope.slots()).reader(), request, sums, scope);
+    }
+
     /** @param statistics see {@link Relevance} */
-    public Matches(IndexReader reader, MatchRequest request, List<Long> statistics, Allowance allowance)
-            throws IOException {
+    Matches(IndexReader reader, MatchRequest request, List<Long> statistics, Scope scope) throws IOException {
         this.reader = reader;
         this.request = request;
-        this.allowance = allowance;
+        this.scope = scope;
+        allowance = scope.allowance();
         Relevance relevance = new Relevance(request, statistics, allowance);
         searcher = new IndexSearcher(reader);
         // Lucene's cache is static, so the nodes in one process would share it, and no budget would count it.
@@ -94,19 +102,21 @@ public final class Matches {
         windowDocs = Math.max(WINDOW_DOCS_MIN, WINDOW_WORK / Math.max(1, translator.clauseCount()));
     }
 
+    public HitColumns columns() {
+        return new HitColumns(reader, request, scope);
+    }
+
     /** The first hits in the order of the request. A KNN clause is not heeded. */
     public Page first(int count) throws IOException {
         if (count == 0) {
-            return new Page(matchesAll ? reader.numDocs() : scan(query, _ -> _ -> {}), List.of());
+            return new Page(matchesAll ? reader.numDocs() : scan(query, (_, _) -> {}), List.of());
         }
-        BestHits best = new BestHits(reader, request, count, allowance);
+        BestHits best = new BestHits(columns(), request.order(), count, allowance);
         long[] ranks = new long[MatchBatches.SIZE_MAX];
-        long total = scan(query, segment -> {
-            HitColumns columns = new HitColumns(reader, segment, request);
-            return batch -> {
-                columns.rank(batch, ranks);
-                best.offer(segment.docBase, batch, ranks);
-            };
+        HitColumns columns = columns();
+        long total = scan(query, (docBase, batch) -> {
+            columns.rank(docBase, batch, ranks);
+            best.offer(docBase, batch, ranks);
         });
         return new Page(total, best.finish());
     }
@@ -124,15 +134,13 @@ public final class Matches {
 
     private void forEach(Query of, HitConsumer consumer) throws IOException {
         WorkMeter meter = new WorkMeter(allowance);
-        scan(of, segment -> {
-            HitColumns columns = new HitColumns(reader, segment, request);
-            return batch -> {
-                for (int i = 0; i < batch.size(); i++) {
-                    Hit hit = columns.hit(batch.docs()[i], batch.relevance(i), Double.NaN);
-                    meter.spend(BestHits.heapBytes(hit));
-                    consumer.accept(hit);
-                }
-            };
+        HitColumns columns = columns();
+        scan(of, (docBase, batch) -> {
+            for (int i = 0; i < batch.size(); i++) {
+                Hit hit = columns.hit(docBase + batch.docs()[i], batch.relevance(i), Double.NaN);
+                meter.spend(BestHits.heapBytes(hit));
+                consumer.accept(hit);
+            }
         });
     }
 
@@ -192,9 +200,9 @@ public final class Matches {
         }
         allowance.take(reader.maxDoc() / Byte.SIZE);
         FixedBitSet found = new FixedBitSet(reader.maxDoc());
-        long total = scan(query, segment -> batch -> {
+        long total = scan(query, (docBase, batch) -> {
             for (int i = 0; i < batch.size(); i++) {
-                found.set(segment.docBase + batch.docs()[i]);
+                found.set(docBase + batch.docs()[i]);
             }
         });
         return new Marked(total, found);
@@ -226,9 +234,22 @@ public final class Matches {
                 found.stream().sorted(Comparator.comparingInt(Neighbor::doc)).toList();
         Weight relevance = needsRelevance ? weight(query) : null;
         List<Hit> hits = new ArrayList<>(neighbors.size());
-        while (hits.size() < neighbors.size()) {
-            allowance.checkTime();
-            addHitsOfSegment(neighbors.subList(hits.size(), neighbors.size()), relevance, hits);
+        HitColumns columns = columns();
+        LeafReaderContext segment = null;
+        Scorer scorer = null;
+        for (Neighbor neighbor : neighbors) {
+            if (segment == null || segment != segmentOf(neighbor.doc())) {
+                allowance.checkTime();
+                segment = segmentOf(neighbor.doc());
+                scorer = relevance == null ? null : relevance.scorer(segment);
+            }
+            int doc = neighbor.doc() - segment.docBase;
+            if (scorer != null && scorer.docID() < doc) {
+                scorer.iterator().advance(doc);
+            }
+            float score = scorer != null && scorer.docID() == doc ? scorer.score() : 1;
+            hits.add(columns.hit(neighbor.doc(), score, neighbor.distance()));
+            allowance.take(BestHits.heapBytes(hits.getLast()));
         }
         return hits;
     }
@@ -251,26 +272,7 @@ public final class Matches {
         return numbers.advanceExact(hit.doc() - segment.docBase) ? numbers.longValue() : -1;
     }
 
-    /** Adds the hits for the neighbors at the start of a list that lie in one segment. */
-    private void addHitsOfSegment(List<Neighbor> neighbors, @Nullable Weight relevance, List<Hit> hits)
-            throws IOException {
-        LeafReaderContext segment = segmentOf(neighbors.getFirst().doc());
-        HitColumns columns = new HitColumns(reader, segment, request);
-        Scorer scorer = relevance == null ? null : relevance.scorer(segment);
-        DocIdSetIterator scored = scorer == null ? DocIdSetIterator.empty() : scorer.iterator();
-        for (Neighbor neighbor : neighbors) {
-            int doc = neighbor.doc() - segment.docBase;
-            if (doc >= segment.reader().maxDoc()) {
-                return;
-            }
-            boolean isScored = scorer != null && (scored.docID() < doc ? scored.advance(doc) : scored.docID()) == doc;
-            Hit hit = columns.hit(doc, scorer != null && isScored ? scorer.score() : 1, neighbor.distance());
-            allowance.take(BestHits.heapBytes(hit));
-            hits.add(hit);
-        }
-    }
-
-    LeafReaderContext segmentOf(int doc) {
+    private LeafReaderContext segmentOf(int doc) {
         return reader.leaves().get(ReaderUtil.subIndex(doc, reader.leaves()));
     }
 
@@ -279,16 +281,16 @@ public final class Matches {
     }
 
     /** Returns the count of matches. */
-    private long scan(Query of, IOFunction<LeafReaderContext, MatchBatches.Sink> sinks) throws IOException {
+    private long scan(Query of, MatchBatches.Sink sink) throws IOException {
         Weight weight = weight(of);
-        MatchBatches collector = new MatchBatches(needsRelevance);
+        MatchBatches collector = new MatchBatches(needsRelevance, sink);
         for (LeafReaderContext segment : reader.leaves()) {
             BulkScorer scorer = weight.bulkScorer(segment);
             if (scorer == null) {
                 allowance.checkTime();
                 continue;
             }
-            collector.beginSegment(sinks.apply(segment));
+            collector.beginSegment(segment.docBase);
             int docCount = segment.reader().maxDoc();
             int doc = 0;
             while (doc < docCount) {

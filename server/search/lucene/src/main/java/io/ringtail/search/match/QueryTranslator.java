@@ -7,12 +7,13 @@ import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.Proximity;
 import io.ringtail.search.schema.SchemaField;
+import io.ringtail.search.text.LowerCase;
 import io.ringtail.search.text.WordStemmer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.lucene.document.DoubleField;
@@ -169,15 +170,14 @@ final class QueryTranslator {
      */
     static List<Term> forms(Criterion.Word word, SchemaField field) {
         String name = DocumentLayout.valuesOf(field);
-        Term itself = new Term(name, DocumentLayout.term(word.word()));
-        if (word.language() == null || field.has(SchemaField.Flag.NOSTEM)) {
-            return List.of(itself);
+        Set<BytesRef> forms = new LinkedHashSet<>();
+        LowerCase.spellings(word.word()).forEach(each -> forms.add(DocumentLayout.term(each)));
+        if (word.language() != null && !field.has(SchemaField.Flag.NOSTEM)) {
+            byte[] stem = new WordStemmer(word.language()).stem(word.word());
+            forms.add(DocumentLayout.stemTerm(stem));
+            forms.add(DocumentLayout.term(stem));
         }
-        byte[] stem = new WordStemmer(word.language()).stem(word.word());
-        Term ofStem = new Term(name, DocumentLayout.stemTerm(stem));
-        return Arrays.equals(stem, word.word())
-                ? List.of(itself, ofStem)
-                : List.of(itself, ofStem, new Term(name, DocumentLayout.term(stem)));
+        return forms.stream().map(form -> new Term(name, form)).toList();
     }
 
     private Query expansion(Criterion.Expansion expansion, double weight) throws IOException {

@@ -12,11 +12,9 @@ import io.ringtail.search.text.StopWords;
 import io.ringtail.search.text.WordSplitter;
 import io.ringtail.search.text.WordStemmer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.apache.lucene.util.BytesRef;
 
 /** Tells which words of a text field a query asks for. Confined to the thread that runs the request. */
@@ -24,7 +22,10 @@ public final class QueryWords {
     private final Set<BytesRef> terms = new HashSet<>();
     private final List<TermPattern.Glob> globs = new ArrayList<>();
     private final List<EditDistance> neighbors = new ArrayList<>();
-    private final List<List<byte[]>> phrases = new ArrayList<>();
+
+    /** The neighbors in Chinese phrases. An ideograph alone is no word, and is tagged only beside its neighbor. */
+    private final Set<List<BytesRef>> pairs = new HashSet<>();
+
     private final StopWords stopWords;
     private final Allowance allowance;
     private final WorkMeter meter;
@@ -56,10 +57,15 @@ public final class QueryWords {
                 }
             }
             case Criterion.And and
-            when Proximity.PHRASE.equals(and.proximity()) && and.fieldsRead().anyMatch(field::equals) ->
-                phrases.add(and.operands().stream()
-                        .map(word -> ((Criterion.Word) word).word())
-                        .toList());
+            when Proximity.PHRASE.equals(and.proximity()) && and.hasIdeograph() -> {
+                for (int i = 1; i < and.operands().size(); i++) {
+                    if (and.operands().get(i - 1) instanceof Criterion.Word left
+                            && and.operands().get(i) instanceof Criterion.Word right
+                            && right.fields().contains(field)) {
+                        pairs.add(List.of(new BytesRef(left.word()), new BytesRef(right.word())));
+                    }
+                }
+            }
             default -> {
                 for (Criterion operand : criterion.operands()) {
                     collect(operand, field);
@@ -71,39 +77,25 @@ public final class QueryWords {
     /** All words of a text. They stay counted in the allowance. */
     public List<TextWord> find(byte[] text, Language language) {
         List<TextWord> all = new ArrayList<>();
-        // The words but the stop words, and their places among all words.
-        List<byte[]> indexed = new ArrayList<>();
-        List<Integer> places = new ArrayList<>();
+        // The last word that is no stop word, and its place among all words.
+        byte[] last = {};
+        int place = 0;
         WordSplitter splitter = new WordSplitter(text, language);
         WordStemmer stemmer = new WordStemmer(language);
         for (byte[] word = splitter.next(); word != null; word = splitter.next()) {
             allowance.take(TextWord.HEAP_BYTES);
             boolean isIndexed = !stopWords.contains(word);
-            all.add(new TextWord(splitter.start(), splitter.end(), isIndexed && matches(word, stemmer)));
-            if (isIndexed) {
-                indexed.add(word);
-                places.add(all.size() - 1);
-                for (int place : places.reversed().subList(0, phraseAtEnd(indexed))) {
-                    all.set(place, new TextWord(all.get(place).from, all.get(place).to, true));
-                }
+            boolean isPair = pairs.contains(List.of(new BytesRef(last), new BytesRef(word)));
+            if (isPair) {
+                all.set(place, new TextWord(all.get(place).from, all.get(place).to, true));
             }
+            if (isIndexed) {
+                last = word;
+                place = all.size();
+            }
+            all.add(new TextWord(splitter.start(), splitter.end(), (isIndexed && matches(word, stemmer)) || isPair));
         }
         return all;
-    }
-
-    /** The length of the longest phrase with which some words end, or 0. */
-    private int phraseAtEnd(List<byte[]> words) {
-        int longest = 0;
-        for (List<byte[]> phrase : phrases) {
-            meter.spend(phrase.size());
-            int start = words.size() - phrase.size();
-            if (start >= 0
-                    && IntStream.range(0, phrase.size())
-                            .allMatch(i -> Arrays.equals(phrase.get(i), words.get(start + i)))) {
-                longest = Math.max(longest, phrase.size());
-            }
-        }
-        return longest;
     }
 
     private boolean matches(byte[] word, WordStemmer stemmer) {

@@ -107,9 +107,9 @@ public final class Relevance extends Similarity {
                 .reduce(1, Math::max);
         double all = Math.max(with, (double) sizeOf(forms.getFirst().field()).documents());
         return switch (scoring) {
-            case BM25, BM25_TANH -> StrictMath.log(1 + (all - with + 0.5) / (with + 0.5));
+            case BM25, BM25_TANH, BM25_NORM -> StrictMath.log(1 + (all - with + 0.5) / (with + 0.5));
             case TFIDF, TFIDF_DOCNORM -> StrictMath.log(1 + all / with) / StrictMath.log(2);
-            case DISMAX, DOCSCORE -> 1;
+            case DISMAX, DOCSCORE, HAMMING -> 1;
         };
     }
 
@@ -136,9 +136,9 @@ public final class Relevance extends Similarity {
             public float score(float frequency, long norm) {
                 float counted = countsRepeats ? frequency : 1;
                 return switch (scoring) {
-                    case BM25, BM25_TANH -> bm25.score(counted, norm);
+                    case BM25, BM25_TANH, BM25_NORM -> bm25.score(counted, norm);
                     case TFIDF_DOCNORM -> boost * counted / Math.max(1, SmallFloat.byte4ToInt((byte) norm));
-                    case TFIDF, DISMAX, DOCSCORE -> boost * counted;
+                    case TFIDF, DISMAX, DOCSCORE, HAMMING -> boost * counted;
                 };
             }
         };

@@ -4,6 +4,7 @@ import io.ringtail.search.schema.Coordinates;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.Language;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -109,6 +110,26 @@ public sealed interface Criterion {
             case Missing missing -> Stream.of(missing.field());
             default -> Stream.empty();
         });
+    }
+
+    /** So many fields at the start of the schema give each negated term a field. With fewer, it excludes nothing. */
+    default int fieldsNegated() {
+        int count = 0;
+        for (Criterion part : this instanceof Not ? leaves(true) : operands()) {
+            int needed = this instanceof Not
+                    ? part.fieldsRead().mapToInt(SchemaField::index).min().orElse(-1) + 1
+                    : part.fieldsNegated();
+            count = Math.max(count, needed);
+        }
+        return count;
+    }
+
+    default boolean hasIdeograph() {
+        return leaves(false).stream()
+                .anyMatch(leaf -> leaf instanceof Word word
+                        && new String(word.word(), StandardCharsets.UTF_8)
+                                .codePoints()
+                                .anyMatch(Character::isIdeographic));
     }
 
     private static boolean isText(SchemaField field) {

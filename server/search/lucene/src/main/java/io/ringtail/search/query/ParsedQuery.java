@@ -1,11 +1,7 @@
 package io.ringtail.search.query;
 
 import io.ringtail.search.schema.SchemaField;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,27 +29,5 @@ public record ParsedQuery(Criterion criterion, @Nullable Knn knn, List<Distance>
             }
         }
         return -1;
-    }
-
-    /** So many fields at the start of the schema suffice for the query. */
-    public int fieldsNeeded() {
-        return Stream.concat(criterion.fieldsRead(), distances.stream().map(Distance::field))
-                .mapToInt(field -> field.index() + 1)
-                .max()
-                .orElse(0);
-    }
-
-    /** So many fields at the start of the schema give each negated term a field. With fewer, it would exclude nothing. */
-    public int fieldsNegated() {
-        Set<Criterion> affirmed = Collections.newSetFromMap(new IdentityHashMap<>());
-        affirmed.addAll(criterion.leaves(false));
-        return criterion.leaves(true).stream()
-                .filter(leaf -> !affirmed.contains(leaf))
-                .mapToInt(leaf -> leaf.fieldsRead()
-                        .mapToInt(field -> field.index() + 1)
-                        .min()
-                        .orElse(0))
-                .max()
-                .orElse(0);
     }
 }

@@ -33,6 +33,7 @@ public final class QueryOptions {
     private Language language;
     private int dialect = 1;
     private Scoring scoring = Scoring.BM25;
+    private byte[] payload = {};
     private boolean stems = true;
     private boolean usesSynonyms = true;
     private int slop = Proximity.ANY_SLOP;
@@ -57,6 +58,8 @@ public final class QueryOptions {
             timeoutMillis = words.count("TIMEOUT");
         } else if (words.takes("SCORER")) {
             scoring = Scoring.parse(words.keyword("SCORER"));
+        } else if (words.takes("PAYLOAD")) {
+            payload = words.bytes("PAYLOAD");
         } else if (words.takes("FORMAT")) {
             String format = words.keyword("FORMAT");
             if (!format.equals("STRING")) {
@@ -193,6 +196,10 @@ public final class QueryOptions {
 
     public Scoring scoring() {
         return scoring;
+    }
+
+    public byte[] payload() {
+        return payload;
     }
 
     /** See {@code Synonyms.of}. */

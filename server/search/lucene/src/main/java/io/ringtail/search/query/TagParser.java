@@ -2,7 +2,6 @@ package io.ringtail.search.query;
 
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.SchemaField;
-import io.ringtail.search.text.LowerCase;
 import io.ringtail.search.text.WordSplitter;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ final class TagParser {
         if (text.isAtWildcard()) {
             byte[] pattern = text.wildcard();
             if (field != null) {
-                patterns.add(Patterns.wildcard(List.of(field), fold(field, pattern)));
+                patterns.add(Patterns.wildcard(List.of(field), pattern));
             }
             return;
         }
@@ -68,13 +67,13 @@ final class TagParser {
             return;
         }
         if (hasLeadingStar || hasTrailingStar) {
-            patterns.add(Patterns.affix(List.of(field), hasLeadingStar, fold(field, tag), hasTrailingStar));
+            patterns.add(Patterns.affix(List.of(field), hasLeadingStar, tag, hasTrailingStar));
             return;
         }
         if (tag.length == 0) {
             WordParser.requireIndexedEmpty(List.of(field));
         }
-        tags.add(fold(field, tag));
+        tags.addAll(Patterns.spellings(List.of(field), tag));
     }
 
     /** Takes a tag without quotes, up to its last star or blanks. Blanks within it become one space, as in Redis. */
@@ -124,9 +123,5 @@ final class TagParser {
             tag.write(escaped[offset++]);
         }
         return tag.toByteArray();
-    }
-
-    private static byte[] fold(SchemaField field, byte[] tag) {
-        return field.has(SchemaField.Flag.CASESENSITIVE) ? tag : LowerCase.of(tag);
     }
 }

@@ -49,14 +49,7 @@ record WordParser(QueryText text, QueryOptions options, Language splitting) {
         // Keys that name Chinese as their language have single ideographs, whatever the language of the query is.
         text.seek(start);
         Criterion split = new WordParser(text, options, Language.CHINESE).parseOnce(fields);
-        return split != null && split.leaves(false).stream().anyMatch(WordParser::hasIdeograph)
-                ? new Criterion.Or(List.of(found, split))
-                : found;
-    }
-
-    private static boolean hasIdeograph(Criterion leaf) {
-        return leaf instanceof Criterion.Word word
-                && new String(word.word(), StandardCharsets.UTF_8).codePoints().anyMatch(Character::isIdeographic);
+        return split != null && split.hasIdeograph() ? new Criterion.Or(List.of(found, split)) : found;
     }
 
     private @Nullable Criterion parseOnce(List<SchemaField> fields) {
@@ -67,7 +60,7 @@ record WordParser(QueryText text, QueryOptions options, Language splitting) {
             return fuzzy(fields);
         }
         if (text.isAtWildcard()) {
-            return Patterns.wildcard(fields, LowerCase.of(text.wildcard()));
+            return Patterns.wildcard(fields, text.wildcard());
         }
         boolean hasLeadingStar = text.takesAtOnce('*');
         byte[] word = term();

@@ -2,9 +2,14 @@ package io.ringtail.search.text;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Folds case in the same way for documents and for queries, and in every locale. Pure. */
 public final class LowerCase {
+    private static final Pattern LAST_SIGMA = Pattern.compile("σ(?!\\p{L})");
+
     private LowerCase() {}
 
     /** Folds each character of UTF-8. In bytes that are no UTF-8 it folds only the letters of ASCII. */
@@ -19,6 +24,19 @@ public final class LowerCase {
             }
         }
         return isAscii ? folded : ofUnicode(folded);
+    }
+
+    /** A folded text, and its other spellings: a capital sigma folds to σ, but a word in lower case ends in ς. */
+    public static List<byte[]> spellings(byte[] folded) {
+        String text = new String(folded, StandardCharsets.UTF_8);
+        String ofCapitals = text.replace('ς', 'σ');
+        if (ofCapitals.indexOf('σ') < 0 || !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), folded)) {
+            return List.of(folded);
+        }
+        return Stream.of(text, ofCapitals, LAST_SIGMA.matcher(ofCapitals).replaceAll("ς"))
+                .distinct()
+                .map(each -> each.getBytes(StandardCharsets.UTF_8))
+                .toList();
     }
 
     private static byte[] ofUnicode(byte[] text) {

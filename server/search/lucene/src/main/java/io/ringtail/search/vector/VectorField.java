@@ -88,10 +88,6 @@ public record VectorField(String name, VectorOptions options) {
         return new VectorRangeQuery(name, options.metric(), query, radius, epsilon, allowance);
     }
 
-    public double distance(float[] query, float[] vector) {
-        return new DistanceKernel(options.metric(), options.dimensions()).distance(query, vector);
-    }
-
     /** The distance of a document of the reader. It is empty if the document has no vector. */
     public OptionalDouble distance(float[] query, IndexReader reader, int doc) throws IOException {
         LeafReaderContext segment = reader.leaves().get(ReaderUtil.subIndex(doc, reader.leaves()));

@@ -104,7 +104,7 @@ class LocalIndexTest {
         try (LocalIndex index = committedHome().open("a", definition("SCHEMA n TAG"))) {
             assertThat(index.discarded()).contains("another definition");
             assertThat(index.committed()).isEmpty();
-            assertThat(index.contains(id(1))).isFalse();
+            assertThat(index.hasOtherWrite(id(1), -1)).isFalse();
         }
     }
 
@@ -161,7 +161,7 @@ class LocalIndexTest {
         try (LocalIndex index = IndexHome.inMemory().open("a", DEFINITION)) {
             index.update(id(1), content("1", NEVER), 0);
             index.update(id(1), null, 0);
-            assertThat(index.contains(id(1))).isFalse();
+            assertThat(index.hasOtherWrite(id(1), -1)).isFalse();
             index.update(id(1), content("2", NEVER), 0);
             index.update(id(1), content("3", NEVER), 0);
             index.refresh();
@@ -202,7 +202,7 @@ class LocalIndexTest {
             BitSet retained = new BitSet();
             retained.set(63, 65);
             index.retainSlots(retained);
-            assertThat(index.contains(id(7))).isFalse();
+            assertThat(index.hasOtherWrite(id(7), -1)).isFalse();
             index.refresh();
             assertThat(slots(index.idsAfter(null, 10))).containsExactly(63, 64);
             assertThat(slots(index.idsAfter(id(63), 10))).containsExactly(64);

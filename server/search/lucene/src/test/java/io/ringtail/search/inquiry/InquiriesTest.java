@@ -42,7 +42,7 @@ class InquiriesTest {
                 SEARCH @kind:{green} RETURN 5 kind AS k price nosuch WITHSCORES WITHPAYLOADS -> [1 leek 1 nil [k green]]
                 SEARCH * SORTBY nosuch -> -Property `nosuch` not loaded nor in schema
                 SEARCH * LIMIT 0 1000001 -> -LIMIT exceeds maximum of 1000000
-                SEARCH * SCORER HAMMING -> -SCORER HAMMING is not supported
+                AGGREGATE * ADDSCORES SCORER BM25STD.NORM -> -BM25STD.NORM with ADDSCORES is not supported
                 SEARCH * DIALECT 5 -> -DIALECT requires a non negative integer >=1 and <= 4
                 SEARCH * WHAT -> -Unknown argument `WHAT` at position 1 for <main>
                 TAGVALS kind -> [cake fruit green]
@@ -229,6 +229,26 @@ class InquiriesTest {
                 }
             };
             shop.expect("SEARCH big NOCONTENT -> [1 large]\nSEARCH big -> -full\n");
+        }
+    }
+
+    @Test
+    void aFurtherVectorCountsBesideAGraph() throws IOException {
+        String schema = "ON JSON SCHEMA $.v[*] AS v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2";
+        try (SampleCluster cluster = new SampleCluster(schema)) {
+            cluster.json("far", "{v: [[9000], [0.25]]}");
+            cluster.json("both", "{v: [[0.75], [0.5]]}");
+            cluster.json("gone", "{v: [[9000], [0]]}");
+            for (int i = 1; i < 2500; i++) {
+                cluster.json("k" + i, "{v: [[" + i + "]]}");
+            }
+            cluster.nodes.getFirst().rest();
+            cluster.delete("gone");
+            cluster.nodes.getFirst().refresh();
+            assertThat(cluster.nodes.getFirst().statistics().vectorsOutsideGraphs())
+                    .isZero();
+
+            cluster.expect("SEARCH `*=>[KNN 3 @v $v]` PARAMS 2 v f32:0 DIALECT 2 NOCONTENT -> [3 far both k1]");
         }
     }
 }

@@ -20,6 +20,7 @@ import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.index.IndexHome;
 import io.ringtail.search.index.LocalIndex;
+import io.ringtail.search.match.Scope;
 import io.ringtail.search.schema.IndexDefinition;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,10 +2,15 @@ package io.ringtail.search.inquiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexHome;
+import io.ringtail.search.match.Scope;
 import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.search.text.Language;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +23,7 @@ class SearchBoxTest {
             cluster.expect("""
                 SEARCH dog HIGHLIGHT TAGS ( ) -> [1 k [a (Dogs) run, the (dog) of war b war]]
                 SEARCH `@c:war ru* -cat` HIGHLIGHT TAGS ( ) -> [1 k [a Dogs (run), the dog of war b (war)]]
-                SEARCH `"dog war"` HIGHLIGHT TAGS ( ) -> [1 k [a Dogs run, the (dog) of (war) b war]]
+                SEARCH `"dog war"` HIGHLIGHT TAGS ( ) -> [1 k [a Dogs run, the (dog) of (war) b (war)]]
                 SEARCH %wax% HIGHLIGHT FIELDS 1 c RETURN 1 c -> [1 k [c <b>war</b>]]
                 SEARCH run SUMMARIZE LEN 2 SEPARATOR | -> [1 k [a run, the| b war]]
                 SEARCH run SUMMARIZE FIELDS 1 x -> -Property `x` is not in schema
@@ -98,6 +103,80 @@ class SearchBoxTest {
                 EXPLAIN * -> [<WILDCARD> ]
                 EXPLAIN `do* -@n:[1 2]` -> [INTERSECT {   WILDCARD{do*}   NOT {     NUMERIC {1 <= @n <= 2}   } } ]
                 """);
+        }
+    }
+
+    @Test
+    void bothSmallSigmasFindTheCapitalOne() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCHEMA a TEXT t TAG t AS exact TAG CASESENSITIVE")) {
+            cluster.hash("small", "a `οδος αθηνας` t `οδος σωκρατους`");
+            cluster.hash("capital", "a `ΟΔΟΣ ΑΘΗΝΑΣ` t `ΟΔΟΣ ΣΩΚΡΑΤΟΥΣ`");
+
+            cluster.expectKeys("", """
+                ΟΔΟΣ -> capital small
+                οδος -> capital small
+                "ΟΔΟΣ αθηνας" -> capital small
+                ΟΔΟΣ* -> capital small
+                *δος -> capital small
+                @t:{ΟΔΟΣ ΣΩΚΡΑΤΟΥΣ} -> capital small
+                @t:{οδος σωκρατους} -> capital small
+                @exact:{οδοσ σωκρατουσ} -> none
+                """);
+        }
+    }
+
+    @Test
+    void everyLanguageHasAStemmer() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCHEMA a TEXT")) {
+            cluster.hash("k", "a word");
+
+            for (Language language : Language.values()) {
+                cluster.expectKeys("LANGUAGE " + language, "word -> k");
+            }
+        }
+    }
+
+    @Test
+    void payloadsAndTheHighestScoreCountAcrossNodes() throws IOException {
+        IndexDefinition definition =
+                IndexDefinition.parse("idx", SampleCluster.words("PAYLOAD_FIELD p SCORE_FIELD s SCHEMA a TEXT"));
+        try (SampleCluster cluster = new SampleCluster(definition, 3, IndexHome.inMemory())) {
+            for (int i = 0; i < 20; i++) {
+                cluster.hash("short" + i, "a y p hex:ff");
+            }
+            cluster.hash("far", "a x s 0.5 p hex:f800");
+            cluster.hash("near", "a x s 0.125 p hex:ff01");
+
+            cluster.expect("""
+                SEARCH * NOCONTENT WITHSCORES SCORER HAMMING PAYLOAD hex:ff00 LIMIT 0 3 \
+                -> [22 near 0.5 far 0.25 short0 0]
+                SEARCH x NOCONTENT WITHSCORES SCORER BM25STD.NORM -> [2 far 1 near 0.25]
+                SEARCH x NOCONTENT WITHSCORES SCORER BM25STD.NORM LIMIT 1 1 -> [2 near 0.25]
+                SEARCH x WITHSCORES SCORER BM25STD.NORM SORTBY a \
+                -> -BM25STD.NORM with WITHSCORES in another order is not supported
+                """);
+        }
+    }
+
+    @Test
+    void theTermsOfStatisticsCountAsMemoryOfTheRequest() throws IOException {
+        try (SampleCluster cluster = new SampleCluster("SCHEMA a TEXT b TEXT c TEXT")) {
+            AtomicLong taken = new AtomicLong();
+            Allowance counting = new Allowance() {
+                @Override
+                public void checkTime() {}
+
+                @Override
+                public void take(long bytes) {
+                    taken.addAndGet(bytes);
+                }
+            };
+            Inquiry inquiry = cluster.parse("SEARCH", SampleCluster.words("x".repeat(10_000) + " VERBATIM"));
+            Scope scope = new Scope(null, cluster, counting, 1, 3, List.of(), null);
+
+            cluster.nodes.getFirst().read(snapshot -> inquiry.statistics(snapshot, scope));
+
+            assertThat(taken).hasValueGreaterThan(3 * 10_000);
         }
     }
 }

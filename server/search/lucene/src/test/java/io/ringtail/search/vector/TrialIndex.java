@@ -103,7 +103,8 @@ final class TrialIndex implements Closeable {
     List<Double> scan(float[] query, IntPredicate accepted) {
         return vectors.entrySet().stream()
                 .filter(entry -> entry.getValue() != null && accepted.test(entry.getKey()))
-                .map(entry -> field.distance(query, entry.getValue()))
+                .map(entry -> (double)
+                        new DistanceKernel(field.options().metric(), query.length).distance(query, entry.getValue()))
                 .sorted()
                 .toList();
     }

@@ -134,6 +134,10 @@ final class SuggestionCommands {
         OpenSortedSet set = WordList.SUGGESTIONS.open(call, OpenTree.Purpose.READ);
         List<Completions.Completion> found = new Completions(set, text(call), (int) count).find(isFuzzy);
         ReplyWriter reply = call.reply();
+        if (set.size() == 0) {
+            reply.nullBulk();
+            return;
+        }
         reply.arrayHeader(found.size() * (1 + (hasScores ? 1 : 0) + (hasPayloads ? 1 : 0)));
         for (Completions.Completion each : found) {
             Suggestion suggestion = Suggestion.of(set.at(each.rank()).member());

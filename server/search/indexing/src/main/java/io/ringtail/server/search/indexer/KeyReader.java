@@ -54,7 +54,7 @@ public final class KeyReader implements AutoCloseable {
 
     /** The key cannot be read just now: this replica lacks a page of it, or a long command is at work on it. */
     public static final class UnreadableException extends IOException {
-        UnreadableException(RuntimeException cause) {
+        public UnreadableException(@Nullable RuntimeException cause) {
             super("a part of a key is missing or busy", cause);
         }
     }

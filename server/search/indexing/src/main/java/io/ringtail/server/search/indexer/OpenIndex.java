@@ -174,9 +174,9 @@ public final class OpenIndex {
         return rescans;
     }
 
-    /** A search reads this before it catches up. Its answer counts only if the number stays the same. */
-    public long partialKeyCount() {
-        return partialKeys.count();
+    /** A search reads their count before it catches up. */
+    public PartialKeys partialKeys() {
+        return partialKeys;
     }
 
     /** Reads a key. A node that is alone looks for no missing parts. */

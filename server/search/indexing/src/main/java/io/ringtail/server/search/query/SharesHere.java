@@ -7,7 +7,7 @@ import io.ringtail.search.content.ContentSource;
 import io.ringtail.search.content.Selection;
 import io.ringtail.search.index.IndexDamage;
 import io.ringtail.search.inquiry.Inquiry;
-import io.ringtail.search.inquiry.Scope;
+import io.ringtail.search.match.Scope;
 import io.ringtail.server.search.catalog.IndexPlacement;
 import io.ringtail.server.search.indexer.Indexer;
 import io.ringtail.server.search.indexer.KeyReader;
@@ -43,7 +43,13 @@ public record SharesHere(
             long partialKeyCount,
             double indexedShare,
             OpenIndex.CompleteFields completeFields,
-            Consumer<Outcome> told) {}
+            Consumer<Outcome> told) {
+        void requireWholeKeys(long laterCount) throws KeyReader.UnreadableException {
+            if (laterCount > partialKeyCount) {
+                throw new KeyReader.UnreadableException(null);
+            }
+        }
+    }
 
     /** @param told on any thread. An answer is told on a query thread */
     void answer(Share share, ParsedRequest parsed, IndexPlacement placement, Consumer<Outcome> told) {
@@ -80,7 +86,7 @@ public record SharesHere(
                             placement,
                             index,
                             rescans,
-                            index.partialKeyCount(),
+                            index.partialKeys().count(),
                             isLenient ? Math.min(indexedShare, 0.99) : 1,
                             index.completeFields(share.partitions()),
                             told));
@@ -146,7 +152,7 @@ public record SharesHere(
                 RequestAllowance allowance = threads.allowance(inquiry)) {
             Scope scope = new Scope(
                     slots,
-                    new Contents(reader, work.index, end),
+                    new Contents(node, reader, work, end),
                     allowance,
                     work.indexedShare,
                     work.completeFields.columns(),
@@ -159,13 +165,14 @@ public record SharesHere(
             if (!statistics.isEmpty()) {
                 return isOvertaken(ready, work) ? share.refused(Reason.BUSY, CHANGING) : new Share.Counted(statistics);
             }
-            byte[] answer = work.index.local().read(snapshot -> inquiry.answer(snapshot, scope));
+            byte[] answer = work.index.local().read(snapshot -> {
+                work.requireWholeKeys(work.index.partialKeys().count());
+                return inquiry.answer(snapshot, scope);
+            });
             if (answer.length > threads.memory().valueBytesMax()) {
                 return new Share.Failed(threads.memory().refusal(answer.length));
             }
-            if (work.index.partialKeyCount() != work.partialKeyCount) {
-                return share.refused(Reason.BUSY, "keys have come only in part");
-            }
+
             return isOvertaken(ready, work) ? share.refused(Reason.BUSY, CHANGING) : new Share.Answered(answer);
         } catch (KeyReader.UnreadableException e) {
             return share.refused(Reason.BUSY, String.valueOf(e.getMessage()));
@@ -185,36 +192,34 @@ public record SharesHere(
                 || work.index.rescans() != work.rescans;
     }
 
-    private final class Contents implements ContentSource {
-        private final KeyReader reader;
-        private final OpenIndex index;
-        private final ChangePage.@Nullable End end;
-
-        Contents(KeyReader reader, OpenIndex index, ChangePage.@Nullable End end) {
-            this.reader = reader;
-            this.index = index;
-            this.end = end;
-        }
+    private record Contents(ClusterNode node, KeyReader reader, Work work, ChangePage.@Nullable End end)
+            implements ContentSource {
 
         @Override
         public @Nullable Content read(byte[] id, Selection selection) throws IOException {
             // Unless the store is ahead, the indexer has looked for missing parts already.
-            Content content = index.read(
-                    reader, id, selection, mayBeAhead() ? KeyReader.Scrutiny.BRIEF : KeyReader.Scrutiny.NONE);
-            index.doubtEmptied(reader, id);
-            return content;
+            return read(id, selection, mayBeAhead() ? KeyReader.Scrutiny.BRIEF : KeyReader.Scrutiny.NONE);
         }
 
         @Override
         public @Nullable Content readAfterLoss(byte[] id, Selection selection) throws IOException {
-            return index.read(reader, id, selection, KeyReader.Scrutiny.FULL);
+            return read(id, selection, KeyReader.Scrutiny.FULL);
+        }
+
+        private @Nullable Content read(byte[] id, Selection selection, KeyReader.Scrutiny scrutiny) throws IOException {
+            Content content = work.index.read(reader, id, selection, scrutiny);
+            work.index.doubtEmptied(reader, id);
+            if (work.index.partialKeys().count() > work.partialKeyCount) {
+                work.requireWholeKeys(work.index.partialKeys().countAt(id));
+            }
+            return content;
         }
 
         @Override
         public boolean mayBeAhead() {
             return end == null
                     || !node.store().changeList().endsAt(end)
-                    || index.local().nextExpiryMillis() <= node.clock().nowMillis();
+                    || work.index.local().nextExpiryMillis() <= node.clock().nowMillis();
         }
     }
 }

@@ -1,12 +1,7 @@
-package io.ringtail.search.inquiry;
+package io.ringtail.search.match;
 
 import io.ringtail.search.content.ContentSource;
 import io.ringtail.search.error.Allowance;
-import io.ringtail.search.index.IndexSnapshot;
-import io.ringtail.search.match.MatchRequest;
-import io.ringtail.search.match.Matches;
-import io.ringtail.search.match.Relevance;
-import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     same sets come again and again
  * @param indexedShare below 1 during the first indexing
  * @param completeFields so many fields at the start of the schema are in all documents
- * @param statistics the sums of {@link Inquiry#statistics} over all slots; empty to go by this node's index
+ * @param statistics the sums of {@link Relevance#count} over all slots; empty to go by this node's index
  * @param batchStart null if a cursor gets all its rows at once. Empty for its first batch
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -29,10 +24,4 @@ public record Scope(
         double indexedShare,
         int completeFields,
         List<Long> statistics,
-        byte @Nullable [] batchStart) {
-
-    Matches matches(IndexSnapshot snapshot, MatchRequest request) throws IOException {
-        List<Long> sums = statistics.isEmpty() ? Relevance.count(request, snapshot, null, allowance) : statistics;
-        return new Matches(snapshot.in(slots).reader(), request, sums, allowance);
-    }
-}
+        byte @Nullable [] batchStart) {}
