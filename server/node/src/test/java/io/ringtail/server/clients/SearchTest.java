@@ -82,6 +82,9 @@ class SearchTest {
             assertThat(keys("@n:[" + i + " " + i + "] @last:{v" + i + "}")).isEqualTo("[:1, $doc]");
         }
         assertThat(ask("FT.CREATE j ON JSON SCHEMA $.[ AS n TAG")).startsWith("-Invalid JSONPath");
+        // No key matches, so only the check of the request can refuse these paths.
+        assertThat(ask("FT.SEARCH i @last:{none} RETURN 1 $.[")).startsWith("-");
+        assertThat(ask("FT.AGGREGATE i @last:{none} LOAD 1 $.[")).startsWith("-");
     }
 
     @Test

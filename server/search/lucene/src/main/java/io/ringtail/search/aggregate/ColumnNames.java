@@ -8,10 +8,8 @@ import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +22,6 @@ final class ColumnNames {
     private final ParsedQuery query;
     private final IndexDefinition definition;
     private final Map<Integer, ColumnOrigin> origins = new LinkedHashMap<>();
-    private final Set<String> paths = new LinkedHashSet<>();
     private final Map<String, Integer> columns = new HashMap<>();
     private int width;
     private int allFieldsColumn = -1;
@@ -95,7 +92,7 @@ final class ColumnNames {
     }
 
     RowLoader loader() {
-        return RowLoader.of(definition.isOnJson(), origins, List.copyOf(paths));
+        return RowLoader.of(definition.isOnJson(), origins);
     }
 
     /** Of the rows behind the last step so far. */
@@ -138,13 +135,7 @@ final class ColumnNames {
         if (field.equals(SCORE_PROPERTY) && origins.containsValue(ColumnOrigin.Builtin.SCORE)) {
             return ColumnOrigin.Builtin.SCORE;
         }
-        if (definition.isOnJson()) {
-            if (!field.startsWith(Selection.ROOT_PATH)) {
-                return null;
-            }
-            paths.add(field);
-        }
-        return new ColumnOrigin.Stored(field, null, false);
+        return definition.identifier(field) == null ? null : new ColumnOrigin.Stored(field, null, false);
     }
 
     private int nextColumn() {

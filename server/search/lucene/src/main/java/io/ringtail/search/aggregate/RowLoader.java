@@ -23,11 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origins by column; null for a column that begins without a value
  * @param selection what must be read of a key
- * @param paths the JSON paths that the request names beyond the schema. Their syntax is not checked here
  */
-public record RowLoader(
-        boolean isOnJson, List<@Nullable ColumnOrigin> origins, Selection selection, List<String> paths) {
-    static RowLoader of(boolean isOnJson, Map<Integer, ColumnOrigin> origins, List<String> paths) {
+public record RowLoader(boolean isOnJson, List<@Nullable ColumnOrigin> origins, Selection selection) {
+    static RowLoader of(boolean isOnJson, Map<Integer, ColumnOrigin> origins) {
         @Nullable
         ColumnOrigin[] byColumn = new ColumnOrigin[origins.isEmpty() ? 0 : Collections.max(origins.keySet()) + 1];
         List<String> identifiers = new ArrayList<>();
@@ -39,7 +37,7 @@ public record RowLoader(
         });
         boolean hasAllFields = origins.containsValue(ColumnOrigin.Builtin.ALL_FIELDS);
         Selection selection = hasAllFields ? new Selection(true, List.of()) : Selection.of(isOnJson, identifiers);
-        return new RowLoader(isOnJson, Arrays.asList(byColumn), selection, paths);
+        return new RowLoader(isOnJson, Arrays.asList(byColumn), selection);
     }
 
     public boolean needsScores() {

@@ -157,7 +157,7 @@ final class DocumentDirectory {
             long expiry = DocumentLayout.expiryMillis(time);
             BinaryDocValues ids = DocValues.getBinary(segment, DocumentLayout.ID);
             PostingsEnum documents = times.postings(null, PostingsEnum.NONE);
-            while (nextLive(documents, segment.getLiveDocs()) != DocIdSetIterator.NO_MORE_DOCS) {
+            while (SlotDocuments.nextLive(documents, segment.getLiveDocs())) {
                 if (!ids.advanceExact(documents.docID()) || changes.find(ids.binaryValue()) >= 0) {
                     continue;
                 }
@@ -173,15 +173,7 @@ final class DocumentDirectory {
 
     private int firstLive(TermsEnum term, @Nullable Bits live) throws IOException {
         postings = term.postings(postings, PostingsEnum.NONE);
-        return nextLive(postings, live);
-    }
-
-    private static int nextLive(PostingsEnum documents, @Nullable Bits live) throws IOException {
-        int doc = documents.nextDoc();
-        while (doc != DocIdSetIterator.NO_MORE_DOCS && live != null && !live.get(doc)) {
-            doc = documents.nextDoc();
-        }
-        return doc;
+        return SlotDocuments.nextLive(postings, live) ? postings.docID() : DocIdSetIterator.NO_MORE_DOCS;
     }
 
     private static long number(LeafReader segment, String column, int doc, long absent) throws IOException {

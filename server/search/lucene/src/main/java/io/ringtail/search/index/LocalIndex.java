@@ -26,7 +26,6 @@ import org.apache.lucene.index.IndexableField;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.IOFunction;
 import org.apache.lucene.util.IOSupplier;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +41,12 @@ import org.jspecify.annotations.Nullable;
  * {@link #isDamage} holds for an exception of any thread, the files must be deleted in between.
  */
 public final class LocalIndex implements Closeable {
+
+    /** What a search does with a snapshot. */
+    @FunctionalInterface
+    public interface Reading<T> {
+        T apply(IndexSnapshot snapshot) throws IOException;
+    }
 
     /** Lucene allocates so much for the first document of a buffer, and does not count all of it. */
     private static final long BUFFER_OVERHEAD_BYTES = 128 << 10;
@@ -261,7 +266,7 @@ public final class LocalIndex implements Closeable {
     }
 
     /** Runs a search on what was last shown. Any thread may call it. */
-    public <T> T read(IOFunction<IndexSnapshot, T> reading) throws IOException {
+    public <T> T read(Reading<T> reading) throws IOException {
         IndexSnapshot held = acquire();
         try {
             return reading.apply(held);

@@ -19,8 +19,6 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MultiReader;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Term;
-import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
@@ -133,13 +131,10 @@ final class RecentDocuments {
     private void hide(Term id) throws IOException {
         for (int index = 0; index < segments.size(); index++) {
             LeafReader segment = segments.get(index);
-            Bits live = segment.getLiveDocs();
             PostingsEnum documents = segment.postings(id, PostingsEnum.NONE);
-            while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-                if (live == null || live.get(documents.docID())) {
-                    segments.set(index, WithoutDocuments.of(segment).hiding(documents.docID()));
-                    return;
-                }
+            if (documents != null && SlotDocuments.nextLive(documents, segment.getLiveDocs())) {
+                segments.set(index, WithoutDocuments.of(segment).hiding(documents.docID()));
+                return;
             }
         }
     }

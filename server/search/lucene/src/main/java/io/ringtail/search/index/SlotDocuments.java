@@ -87,6 +87,15 @@ public final class SlotDocuments {
         return reader;
     }
 
+    /** Moves on to the next document that is live, and returns whether there is one. */
+    public static boolean nextLive(DocIdSetIterator documents, @Nullable Bits live) throws IOException {
+        int doc = documents.nextDoc();
+        while (doc != DocIdSetIterator.NO_MORE_DOCS && live != null && !live.get(doc)) {
+            doc = documents.nextDoc();
+        }
+        return doc != DocIdSetIterator.NO_MORE_DOCS;
+    }
+
     public long countWithAny(List<Term> terms) throws IOException {
         long count = 0;
         for (LeafReaderContext leaf : reader.leaves()) {
@@ -99,9 +108,8 @@ public final class SlotDocuments {
             SparseFixedBitSet seen = terms.size() == 1 ? null : new SparseFixedBitSet(segment.maxDoc());
             for (Term term : terms) {
                 PostingsEnum documents = segment.postings(term, PostingsEnum.NONE);
-                while (documents != null && documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-                    int doc = documents.docID();
-                    count += (live == null || live.get(doc)) && (seen == null || !seen.getAndSet(doc)) ? 1 : 0;
+                while (documents != null && nextLive(documents, live)) {
+                    count += seen != null && seen.getAndSet(documents.docID()) ? 0 : 1;
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.ringtail.search.inquiry;
 import io.ringtail.search.aggregate.AggregatePlan;
 import io.ringtail.search.aggregate.AggregateResult;
 import io.ringtail.search.aggregate.PartialAggregation;
+import io.ringtail.search.content.Selection;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.match.MatchRequest;
@@ -16,8 +17,8 @@ import java.util.List;
  */
 record AggregateInquiry(MatchRequest matching, AggregatePlan plan) implements Inquiry {
     @Override
-    public List<String> paths() {
-        return plan.loader().paths();
+    public Selection selection() {
+        return plan.loader().selection();
     }
 
     @Override

@@ -20,12 +20,10 @@ public final class Inquiries {
     private Inquiries() {}
 
     public static Inquiry search(IndexDefinition definition, List<byte[]> words) {
-        requireWords(!words.isEmpty(), "ft.search");
         return SearchParser.parse(definition, words);
     }
 
     public static Inquiry aggregate(IndexDefinition definition, List<byte[]> words) {
-        requireWords(!words.isEmpty(), "ft.aggregate");
         AggregatePlan plan = AggregateRequest.plan(definition, words);
         boolean needsScores = plan.loader().needsScores();
         if (needsScores && plan.query().options().scoring() == Scoring.BM25_NORM) {
@@ -36,7 +34,6 @@ public final class Inquiries {
     }
 
     public static Inquiry tagValues(IndexDefinition definition, List<byte[]> words) {
-        requireWords(words.size() == 1, "ft.tagvals");
         SchemaField field = definition.field(new ClauseWords(words).name("FT.TAGVALS"));
         if (field == null) {
             throw new SearchException("No such field");
@@ -56,18 +53,11 @@ public final class Inquiries {
     /** @param dictionaries the words of {@link SpellingOptions#dictionaries}. Only the client's node needs them */
     public static Inquiry spelling(
             IndexDefinition definition, List<byte[]> words, Map<String, List<byte[]>> dictionaries) {
-        requireWords(!words.isEmpty(), "ft.spellcheck");
         return new SpellingInquiry(definition, words, dictionaries);
     }
 
     /** The numbers are those of the open cursors at the client's node. */
     public static Inquiry info(IndexDefinition definition, int cursorsOfIndex, int cursorsOfNode, int cursorsMax) {
         return new InfoInquiry(definition, new InfoReply.Cursors(cursorsOfIndex, cursorsOfNode, cursorsMax));
-    }
-
-    private static void requireWords(boolean areEnough, String command) {
-        if (!areEnough) {
-            throw new SearchException("ERR wrong number of arguments for '" + command + "' command");
-        }
     }
 }

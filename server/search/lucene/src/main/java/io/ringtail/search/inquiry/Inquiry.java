@@ -1,5 +1,6 @@
 package io.ringtail.search.inquiry;
 
+import io.ringtail.search.content.Selection;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.match.MatchRequest;
@@ -26,9 +27,9 @@ public interface Inquiry {
                 : -1;
     }
 
-    /** The JSON paths that the request names beyond the schema. The server checks their syntax. */
-    default List<String> paths() {
-        return List.of();
+    /** What the request reads of the keys. The server checks the syntax of its JSON paths. */
+    default Selection selection() {
+        return new Selection(false, List.of());
     }
 
     /** So many fields at the start of the schema suffice for the answer. */

@@ -84,14 +84,6 @@ final class Projection {
         return selection;
     }
 
-    /** The JSON paths that are read beyond the schema. */
-    List<String> paths() {
-        return selection.names().stream()
-                .filter(path ->
-                        definition.isOnJson() && !definition.indexed().names().contains(path))
-                .toList();
-    }
-
     /** The names and values of a row. What the key lacks is left out. */
     List<Content.Value> values(HitLoader.Loaded row, Allowance allowance) {
         BiFunction<String, byte[], byte[]> excerpt = excerpts.of(request, row.content(), allowance);

@@ -2,6 +2,7 @@ package io.ringtail.search.inquiry;
 
 import io.ringtail.search.answer.AnswerReader;
 import io.ringtail.search.answer.AnswerWriter;
+import io.ringtail.search.content.Selection;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.match.Hit;
@@ -33,8 +34,8 @@ record SearchInquiry(MatchRequest matching, Projection projection, Set<SearchRep
         implements Inquiry {
 
     @Override
-    public List<String> paths() {
-        return projection.paths();
+    public Selection selection() {
+        return projection.selection();
     }
 
     /** If rows are dropped because their keys have changed, the search is repeated with spare hits to fill the page. */

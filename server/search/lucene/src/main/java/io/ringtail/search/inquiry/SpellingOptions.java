@@ -23,7 +23,8 @@ public record SpellingOptions(QueryOptions query, int distance, List<String> inc
     public static SpellingOptions parse(IndexDefinition definition, List<byte[]> all) {
         QueryOptions query = new QueryOptions(definition);
         query.read(new ClauseWords(List.of("VERBATIM".getBytes(StandardCharsets.US_ASCII))));
-        ClauseWords words = new ClauseWords(all.subList(1, all.size()));
+        ClauseWords words = new ClauseWords(all);
+        words.bytes("FT.SPELLCHECK");
         List<String> included = new ArrayList<>();
         List<String> excluded = new ArrayList<>();
         int distance = 1;

@@ -6,6 +6,7 @@ import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.index.IndexSnapshot;
+import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.match.Scope;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
@@ -19,10 +20,8 @@ import org.apache.lucene.index.MultiTerms;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
-import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
-import org.jspecify.annotations.Nullable;
 
 /**
  * FT.TAGVALS: the tags that some document has in a field, in the order of their bytes. Immutable.
@@ -52,21 +51,12 @@ record TagValuesInquiry(SchemaField field) implements Inquiry {
         for (BytesRef tag = tags.next(); tag != null; tag = tags.next()) {
             meter.spend(TAG_BYTES + tag.length);
             documents = tags.postings(documents, PostingsEnum.NONE);
-            if (hasAny(documents, counted)) {
+            if (SlotDocuments.nextLive(documents, counted)) {
                 out.optional(BytesRef.deepCopyOf(tag).bytes);
             }
         }
         out.optional(null);
         return out.finish();
-    }
-
-    private static boolean hasAny(PostingsEnum documents, @Nullable Bits counted) throws IOException {
-        while (documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-            if (counted == null || counted.get(documents.docID())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class HitColumns {
                 return Datum.of(NumericUtils.sortableLongToDouble(numbers.longValue()));
             }
             return texts != null && texts.advanceExact(doc)
-                    ? Datum.of(copy(texts.binaryValue()))
+                    ? Datum.of(BytesRef.deepCopyOf(texts.binaryValue()).bytes)
                     : Datum.Absent.MISSING;
         }
     }
@@ -161,9 +161,9 @@ public final class HitColumns {
 
     private byte[] id(int doc) throws IOException {
         if (!ids.advanceExact(doc)) {
-            throw new CorruptIndexException("document " + lastDoc + " has no id", reader.toString());
+            throw new CorruptIndexException("document " + (segmentStart + doc) + " has no id", reader.toString());
         }
-        return copy(ids.binaryValue());
+        return BytesRef.deepCopyOf(ids.binaryValue()).bytes;
     }
 
     /** NaN if the document has no vector, or one beyond the radius. */
@@ -220,9 +220,5 @@ public final class HitColumns {
                 yield Double.isNaN(distance) ? Datum.Absent.MISSING : Datum.of(distance);
             }
         };
-    }
-
-    private static byte[] copy(BytesRef value) {
-        return Arrays.copyOfRange(value.bytes, value.offset, value.offset + value.length);
     }
 }

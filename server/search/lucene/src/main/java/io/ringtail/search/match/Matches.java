@@ -4,6 +4,7 @@ import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.index.IndexSnapshot;
+import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.vector.Neighbor;
@@ -26,7 +27,6 @@ import org.apache.lucene.index.ReaderUtil;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.BooleanClause;
 import org.apache.lucene.search.BulkScorer;
-import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.ScoreMode;
@@ -212,18 +212,12 @@ public final class Matches {
         List<Neighbor> found = new ArrayList<>();
         WorkMeter meter = new WorkMeter(allowance);
         TermsEnum ids = MultiTerms.getTerms(reader, DocumentLayout.ID).iterator();
-        BytesRef id = switch (ids.seekCeil(start)) {
-            case END -> null;
-            case FOUND -> ids.next();
-            case NOT_FOUND -> ids.term();
-        };
+        BytesRef id = ids.seekCeil(start) == TermsEnum.SeekStatus.END ? null : ids.term();
         for (PostingsEnum documents = null; id != null && found.size() < count; id = ids.next()) {
             meter.spend(id.length);
             documents = ids.postings(documents, PostingsEnum.NONE);
-            while (documents.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-                if (accepted == null || accepted.get(documents.docID())) {
-                    found.add(new Neighbor(documents.docID(), Double.NaN));
-                }
+            if (!id.equals(start) && SlotDocuments.nextLive(documents, accepted)) {
+                found.add(new Neighbor(documents.docID(), Double.NaN));
             }
         }
         return found;

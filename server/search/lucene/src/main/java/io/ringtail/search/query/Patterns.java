@@ -2,9 +2,8 @@ package io.ringtail.search.query;
 
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.LowerCase;
-import java.util.ArrayList;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Builds the criteria for words and tags with wildcards. Pure. */
@@ -19,21 +18,26 @@ final class Patterns {
         if (text.length < AFFIX_BYTES_MIN) {
             return Criterion.Constant.NOTHING;
         }
-        return expansion(fields, text, each -> {
-            IntStream.Builder elements = IntStream.builder();
-            if (hasLeadingStar) {
-                elements.add(TermPattern.Glob.ANY_TEXT);
-            }
-            for (byte value : each) {
-                elements.add(value & 0xFF);
-            }
-            return hasTrailingStar ? elements.add(TermPattern.Glob.ANY_TEXT) : elements;
-        });
+        ByteArrayOutputStream pattern = new ByteArrayOutputStream();
+        if (hasLeadingStar) {
+            pattern.write('*');
+        }
+        for (byte value : text) {
+            boolean isSpecial = value == '*' || value == '?' || value == '\\';
+            pattern.writeBytes(isSpecial ? new byte[] {'\\', value} : new byte[] {value});
+        }
+        if (hasTrailingStar) {
+            pattern.write('*');
+        }
+        return wildcard(fields, pattern.toByteArray());
     }
 
     /** The text between the quotes of {@code w'...'}, with its backslashes. */
     static Criterion wildcard(List<SchemaField> fields, byte[] text) {
-        return expansion(fields, text, Patterns::unescape);
+        List<Criterion> all = spellings(fields, text).stream()
+                .<Criterion>map(each -> new Criterion.Expansion(fields, glob(each)))
+                .toList();
+        return all.size() == 1 ? all.getFirst() : new Criterion.Or(all);
     }
 
     /** The forms in which some fields may have indexed a text. */
@@ -42,17 +46,7 @@ final class Patterns {
         return mindsCase ? List.of(text) : LowerCase.spellings(LowerCase.of(text));
     }
 
-    private static Criterion expansion(
-            List<SchemaField> fields, byte[] text, Function<byte[], IntStream.Builder> glob) {
-        List<Criterion> all = new ArrayList<>();
-        for (byte[] spelling : spellings(fields, text)) {
-            int[] elements = glob.apply(spelling).build().toArray();
-            all.add(new Criterion.Expansion(fields, new TermPattern.Glob(elements)));
-        }
-        return all.size() == 1 ? all.getFirst() : new Criterion.Or(all);
-    }
-
-    private static IntStream.Builder unescape(byte[] text) {
+    private static TermPattern glob(byte[] text) {
         IntStream.Builder elements = IntStream.builder();
         int offset = 0;
         while (offset < text.length) {
@@ -65,6 +59,6 @@ final class Patterns {
                 elements.add(next == '?' ? TermPattern.Glob.ANY_CHARACTER : next & 0xFF);
             }
         }
-        return elements;
+        return new TermPattern.Glob(elements.build().toArray());
     }
 }

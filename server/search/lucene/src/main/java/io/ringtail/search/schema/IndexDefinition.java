@@ -7,7 +7,6 @@ import io.ringtail.search.text.Language;
 import io.ringtail.search.text.StopWords;
 import io.ringtail.search.text.Synonyms;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -18,8 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What FT.CREATE has said, with the fields that FT.ALTER has added. The words of the command are its stored form, and
- * two definitions are equal if their names and words are.
+ * What FT.CREATE has said, with the fields that FT.ALTER has added. The words of the command are its stored form.
  *
  * <p>Immutable. Loads no class of Lucene.
  */
@@ -193,17 +191,5 @@ public final class IndexDefinition {
         identifiers.add(identifier(IndexSettings.SpecialField.LANGUAGE_FIELD));
         identifiers.add(identifier(IndexSettings.SpecialField.SCORE_FIELD));
         return identifiers.stream().filter(Objects::nonNull).toList();
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof IndexDefinition that
-                && name.equals(that.name)
-                && Arrays.deepEquals(words.toArray(), that.words.toArray());
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * name.hashCode() + Arrays.deepHashCode(words.toArray());
     }
 }

@@ -71,7 +71,6 @@ class AggregatePlanTest {
             """);
         AggregatePlan plan = json.plan("LOAD * LOAD 2 @age $.x");
         assertThat(plan.loader().selection()).isEqualTo(new Selection(true, List.of("$.age", "$.x")));
-        assertThat(plan.loader().paths()).containsExactly("$", "$.x");
         assertThat(json.plan("LOAD 1 __key GROUPBY 0 REDUCE COUNT 0").loader().selection())
                 .isEqualTo(new Selection(false, List.of()));
     }

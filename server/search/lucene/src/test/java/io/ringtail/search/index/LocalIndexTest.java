@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 import org.apache.lucene.document.DoubleField;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
-import org.apache.lucene.util.IOFunction;
 import org.apache.lucene.util.IOUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,7 +111,7 @@ class LocalIndexTest {
     void damageIsFoundWhileSearchingAndWhenOpening() throws IOException {
         IndexHome home = committedHome();
         try (LocalIndex index = home.open("a", DEFINITION)) {
-            IOFunction<IndexSnapshot, Object> confused = _ -> {
+            LocalIndex.Reading<Object> confused = _ -> {
                 throw new IndexOutOfBoundsException();
             };
             byte[] damaged = Files.readAllBytes(dataFile());

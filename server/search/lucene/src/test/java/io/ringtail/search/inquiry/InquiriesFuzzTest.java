@@ -59,7 +59,9 @@ class InquiriesFuzzTest {
     }
 
     private static void assertStored(IndexDefinition definition) {
-        assertThat(IndexDefinition.parse("idx", definition.words())).isEqualTo(definition);
+        IndexDefinition stored = IndexDefinition.parse(definition.name(), definition.words());
+        assertThat(stored.words()).containsExactlyElementsOf(definition.words());
+        assertThat(stored.fields()).isEqualTo(definition.fields());
     }
 
     private static void combine(byte[] answer) {

@@ -141,8 +141,9 @@ class InquiriesTest {
                 """);
             assertThat(index.nodes.getFirst().statistics().failures()).isEqualTo(3);
             assertThat(index.parse("SEARCH", SampleCluster.words("* RETURN 3 n $.ok $"))
-                            .paths())
-                    .containsExactly("$.ok");
+                            .selection()
+                            .names())
+                    .containsExactly("$.n", "$.ok");
         }
     }
 

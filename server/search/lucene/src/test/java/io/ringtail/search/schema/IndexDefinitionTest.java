@@ -59,7 +59,8 @@ class IndexDefinitionTest {
     void anAlteredIndexScansAllKeysAgain() {
         IndexDefinition original = parse("SKIPINITIALSCAN SCHEMA a TEXT");
         assertThat(original.skipsInitialScan()).isTrue();
-        assertThat(original.altered(words("SCHEMA ADD b TAG"))).isEqualTo(parse("SCHEMA a TEXT b TAG"));
+        assertThat(original.altered(words("SCHEMA ADD b TAG")).words())
+                .containsExactlyElementsOf(words("SCHEMA a TEXT b TAG"));
         assertThatThrownBy(() -> original.altered(words("SCHEMA ADD a TAG")))
                 .hasMessage("Duplicate field in schema - a");
         assertThatThrownBy(() -> original.altered(words("SCHEMA ADD sortable AS text TEXT")))

@@ -219,13 +219,7 @@ public final class SearchCommands {
     }
 
     private SearchIndex readable(Call call) {
-        SearchContext of = context.get();
-        SearchIndex index = of.indexes().find(call.database(), SearchContext.name(call, 1));
-        if (index == null) {
-            throw new CommandException("Unknown index name");
-        }
-        of.checkKeys(call, index.definition(), false);
-        return index;
+        return context.get().require(call, 1, () -> new CommandException("Unknown index name"));
     }
 
     private void listSynonyms(Call call) {

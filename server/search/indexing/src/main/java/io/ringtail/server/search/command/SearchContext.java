@@ -69,7 +69,7 @@ public record SearchContext(
      * The index that an argument names. The user must be allowed to read all its keys, since even a total tells of
      * them.
      */
-    SearchIndex require(Call call, int argument, Supplier<SearchException> unknown) {
+    SearchIndex require(Call call, int argument, Supplier<RuntimeException> unknown) {
         SearchIndex index = indexes.find(call.database(), name(call, argument));
         if (index == null) {
             throw unknown.get();

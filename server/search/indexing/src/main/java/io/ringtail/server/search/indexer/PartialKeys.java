@@ -9,8 +9,8 @@ import java.util.Map;
  * bring the header of a large hash before its fields, or a pointer before its inode. Such a key seems to have lost its
  * values.
  *
- * <p>Some replica had the whole write by then. So a search that catches up afterwards gets the rest. A search must begin
- * again if the count grows before it has its snapshot, or later for a key that it reads. Each write counts once,
+ * <p>Some replica had the whole write by then. So a search that catches up afterwards gets the rest. A search must
+ * begin again if the count grows before it has its snapshot, or later for a key that it reads. Each write counts once,
  * because its rest may never come. Safe for concurrent use.
  */
 public final class PartialKeys {

@@ -24,7 +24,9 @@ final class ParsedRequest {
         Inquiry known = parsed;
         if (known == null) {
             known = parse(index.definition());
-            known.paths().forEach(DocumentReader::check);
+            if (index.definition().isOnJson()) {
+                known.selection().names().forEach(DocumentReader::check);
+            }
             parsed = known;
         }
         return known;
