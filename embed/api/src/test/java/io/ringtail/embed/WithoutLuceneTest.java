@@ -1,6 +1,7 @@
 package io.ringtail.embed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ringtail.protocol.client.BlockingClient;
 import java.io.IOException;
@@ -28,6 +29,15 @@ final class WithoutLuceneTest {
             assertThat(client.text("INFO"))
                     .contains("search_number_of_indexes:0")
                     .doesNotContain("name=search");
+        }
+    }
+
+    /** The JVM loads a class of Lucene to verify a mere assignment, even in a method that never runs. */
+    @Test
+    void theClassesThatCombineTheAnswersOfOtherNodesCanBeLoaded() {
+        for (String command : new String[] {"Search", "Aggregate", "TagValues", "Info"}) {
+            assertThatCode(() -> Class.forName("io.ringtail.search.inquiry." + command + "Inquiry"))
+                    .doesNotThrowAnyException();
         }
     }
 }

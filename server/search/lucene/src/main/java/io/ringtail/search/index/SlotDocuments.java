@@ -88,7 +88,7 @@ public final class SlotDocuments {
     }
 
     /** Moves on to the next document that is live, and returns whether there is one. */
-    public static boolean nextLive(DocIdSetIterator documents, @Nullable Bits live) throws IOException {
+    public static boolean nextLive(PostingsEnum documents, @Nullable Bits live) throws IOException {
         int doc = documents.nextDoc();
         while (doc != DocIdSetIterator.NO_MORE_DOCS && live != null && !live.get(doc)) {
             doc = documents.nextDoc();
