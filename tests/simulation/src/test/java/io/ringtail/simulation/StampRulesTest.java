@@ -259,11 +259,9 @@ final class StampRulesTest {
     void aBorrowerHasItsStampConfirmed() {
         needs(Flaw.STRAY_KEEPS_SYNC, "2", "0", (stage, keys) -> {
             stage.lose((from, to, type) -> to == A && type == WRITE);
-            assertThat(stage.ask(B, WEAK + "SET " + beside(keys.get(1)) + " 41"))
-                    .isEqualTo("OK");
+            assertThat(stage.ask(B, WEAK + "SET " + keys.get(1) + " 41")).isEqualTo("OK");
             stage.pass(2);
-            String script = "return(redis.call('STRLEN','" + beside(keys.get(1)) + "'))";
-            return stage.ask(A, "EVAL " + script + " 2 " + keys.get(0) + " " + keys.get(1));
+            return stage.ask(A, "BITOP OR " + keys.get(0) + " " + keys.get(1));
         });
     }
 

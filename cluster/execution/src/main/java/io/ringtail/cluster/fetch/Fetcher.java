@@ -241,19 +241,15 @@ public final class Fetcher {
     /** Whether the command has the lock of a key, and this node's store has every entry of the key's slot. */
     public boolean isCurrent(ClientState client, Key key) {
         Shards shards = local.shards();
-        if (!client.isLed()
-                || client.findings().missedPages() > 0
-                || !(shards.stamps.of(key) instanceof SlotStamp stamp)) {
+        if (client.findings().missedPages() > 0) {
             return false;
         }
-        Shard shard = shards.of(key);
-        if (client.locks.slot() == key.slot() && client.locks.shard() == shard) {
+        if (client.locks.slot() == key.slot() && client.locks.shard() == shards.of(key)) {
             return shards.letsLeaderReadAlone(key, client.fetchLevel())
+                    && shards.stamps.of(key) instanceof SlotStamp stamp
                     && (stamp.isStill(client.locks.currentBase()) || local.has(Flaw.LEADER_READS_ALONE));
         }
-        return client.locks.borrowed() instanceof LockGrants borrowed
-                && borrowed.isCurrent(new LockGrant.Request(key.slot(), shard), stamp)
-                && shards.isPlain(key, client.fetchLevel(), false);
+        return client.locks.borrowed() instanceof LockGrants borrowed && borrowed.isCurrent(key, shards);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ringtail.cluster.fetch;
 
 import io.ringtail.cluster.replication.Draft;
 import io.ringtail.cluster.shard.Shard;
+import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.engine.record.Key;
@@ -18,6 +19,9 @@ import java.util.Set;
 public final class LockGrants {
 
     record Granted(LockGrant grant, int request) {}
+
+    /** A key with its elements and pages. */
+    private record Name(int database, long token) {}
     /** Keys that the last run has come upon without their locks. */
     public final List<Key> toTry = new ArrayList<>();
 
@@ -29,8 +33,8 @@ public final class LockGrants {
 
     private final Map<Shard, Long> terms = new LinkedHashMap<>();
 
-    /** The slots of which a majority has confirmed, under these locks, that it has nothing more than this node. */
-    private final Set<LockGrant.Request> confirmed = new HashSet<>();
+    /** The keys of which a majority has confirmed, under these locks, that it has nothing more than this node. */
+    private final Set<Name> confirmed = new HashSet<>();
 
     private int awaited;
 
@@ -69,18 +73,25 @@ public final class LockGrants {
                 .toList();
     }
 
-    /** Whether this node holds all proposals that the lender of a lock has counted, and nothing else. */
-    boolean isInSync(LockGrant.Request lock, SlotStamp own) {
-        return granted.get(lock) instanceof Granted found && own.precedes(found.grant.stamp(found.request));
+    /** Whether this node holds all proposals that the lender of a key's lock has counted, and nothing else. */
+    boolean isInSync(Key key, Shards shards) {
+        return granted.get(new LockGrant.Request(key.slot(), shards.of(key))) instanceof Granted found
+                && shards.stamps.of(key) instanceof SlotStamp own
+                && own.precedes(found.grant.stamp(found.request));
     }
 
-    void confirm(LockGrant.Request lock) {
-        confirmed.add(lock);
+    void confirm(Key key) {
+        confirmed.add(new Name(key.database(), key.token()));
     }
 
-    /** Whether the job may read a slot from this node's store, as a leader does that trusts its own. */
-    public boolean isCurrent(LockGrant.Request lock, SlotStamp own) {
-        return confirmed.contains(lock) && isInSync(lock, own);
+    /**
+     * Whether the job may read a key from this node's store, as a leader does that trusts its own. That does not hold
+     * for the whole slot: other keys may have been fetched before it came into sync, or be those of later jobs.
+     */
+    public boolean isCurrent(Key key, Shards shards) {
+        return !confirmed.isEmpty()
+                && confirmed.contains(new Name(key.database(), key.token()))
+                && isInSync(key, shards);
     }
 
     /** See {@link LockGrant#takeStamp}. None if the lock is not among these. */

@@ -35,9 +35,13 @@ final class QuorumFetches {
 
     private static final int UNCOUNTED_BYTES_MAX = 256 << 10;
 
+    /** A job may have very many keys, and their records are counted only when they are confirmed. */
+    private static final int LOAN_BYTES_MAX = 2 * ReadListener.KEPT_BYTES;
+
     /** Larger values are counted toward the clients' memory, which the quorum read does. */
     final ValuePart uncounted = new ValuePart().bytes(0, UNCOUNTED_BYTES_MAX - 1);
 
+    private final ValuePart ofLoan = new ValuePart().bytes(0, LOAN_BYTES_MAX - 1);
     private final RunContext context;
     private final Peers peers;
     private final FetchedMemory memory;
@@ -184,7 +188,7 @@ final class QuorumFetches {
                 answered(client, entry, record, null);
             }
         };
-        if (confirmSynced(client, key, new ReadGroup(), told)) {
+        if (confirmSynced(client, key, uncounted, new ReadGroup(), told)) {
             return true;
         }
         Key own = new Key().setEncoded(key.bytes(), 0, key.size());
@@ -192,7 +196,7 @@ final class QuorumFetches {
             quorums.loadWaiting(own, uncounted);
             loop.execute(() -> {
                 quorums.beginTurn();
-                if (!confirmSynced(client, own, new ReadGroup(), told)) {
+                if (!confirmSynced(client, own, uncounted, new ReadGroup(), told)) {
                     told.accept(null);
                 }
             });
@@ -200,8 +204,8 @@ final class QuorumFetches {
     }
 
     /**
-     * The same for a job that has borrowed the lock, and a record in memory. Nobody else proposes for the slot
-     * meanwhile, so the confirmed stamp holds for all further records that the job reads of it.
+     * The same for a job that has borrowed the lock, and a small record in memory. Nobody else proposes for the slot
+     * meanwhile, so the confirmed stamp holds for the elements of the key too.
      */
     private boolean readUnderLoan(ClientState client, FetchedRecord entry) {
         if (!(client.locks.borrowed() instanceof LockGrants borrowed)
@@ -211,22 +215,20 @@ final class QuorumFetches {
         }
         Key key = entry.key;
         Shards shards = peers.local().shards();
-        LockGrant.Request lock = new LockGrant.Request(key.slot(), shards.of(key));
-        boolean isInSync = shards.stamps.of(key) instanceof SlotStamp stamp
-                && borrowed.isInSync(lock, stamp)
+        boolean isInSync = borrowed.isInSync(key, shards)
                 && !client.pending.mayLackWrite(key)
-                && shards.isPlain(key, client.fetchLevel(), false);
+                && shards.ignoresWeakWrites(key, client.fetchLevel(), false);
         if (!isInSync) {
             return false;
         }
         ReadGroup group = new ReadGroup();
         int number = client.fetched.number();
-        return confirmSynced(client, key, group, record -> {
+        return confirmSynced(client, key, ofLoan, group, record -> {
             if (client.fetched.number() == number && record == null) {
                 read(client, entry, false, loop.nanoTime());
             } else if (client.fetched.number() == number && record != null) {
-                if (group.isByStamps()) {
-                    borrowed.confirm(lock);
+                if (group.isByStamps() && !key.hasSubkey()) {
+                    borrowed.confirm(key);
                 }
                 answered(client, entry, record, null);
             }
@@ -234,11 +236,13 @@ final class QuorumFetches {
     }
 
     /** Returns false if the record is not at hand, or nobody can confirm it. */
-    private boolean confirmSynced(ClientState client, Key key, ReadGroup group, Consumer<@Nullable Record> told) {
+    private boolean confirmSynced(
+            ClientState client, Key key, ValuePart most, ReadGroup group, Consumer<@Nullable Record> told) {
         Record record = new Record();
         try {
-            if (!quorums.readHere(key, client.recordLevel(), record, uncounted, group, 0)
+            if (!quorums.readHere(key, client.recordLevel(), record, most, group, 0)
                     || record.isPart()
+                    || (most == ofLoan && record.size() > LOAN_BYTES_MAX)
                     || group.isDone()) {
                 return false;
             }

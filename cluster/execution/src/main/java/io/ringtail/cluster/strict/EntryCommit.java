@@ -329,7 +329,8 @@ public final class EntryCommit implements ChangeSink {
         } else {
             LockGrant.Request lock = new LockGrant.Request(key.slot(), shard);
             Stamp stamp = borrowed == null ? Stamp.NONE : borrowed.takeStamp(lock);
-            entry.stamp(new StampSource.Borrowed(slot, stamp, borrowed != null && borrowed.isCurrent(lock, slot)));
+            entry.stamp(
+                    new StampSource.Borrowed(slot, stamp, borrowed != null && borrowed.isCurrent(key, local.shards())));
         }
         return entry;
     }
@@ -340,7 +341,8 @@ public final class EntryCommit implements ChangeSink {
         if (chunks == null) {
             Draft entry = stamped(key);
             entry.write(key, record);
-            if (record.isCausal() && !isWhole) {
+            LockGrants borrowed = client.locks.borrowed();
+            if (record.isCausal() && (!isWhole || (borrowed != null && !borrowed.isCurrent(key, local.shards())))) {
                 entry.needsMerge();
             }
         } else {
