@@ -101,32 +101,29 @@ public final class NameMessages {
 
         @Override
         public Optional<NamePage> answer(PageHeader header, ChangePage page) {
-            return header.watchVersion() < wanted.watchVersion()
-                    ? Optional.empty()
-                    : Optional.of(pageOf(header, page, wanted));
+            if (header.watchVersion() < wanted.watchVersion()) {
+                return Optional.empty();
+            }
+            Predicate<Key> isWanted = wanted.test();
+            Map<ByteBuffer, ChangedName> byKey = new LinkedHashMap<>();
+            for (ChangedName name : page.names()) {
+                if (!name.isHandedOver() && isWanted.test(name.key())) {
+                    add(byKey, withoutSubkey(name));
+                }
+            }
+            SortedMap<Integer, Long> floors = new TreeMap<>();
+            for (int database = wanted.firstDatabase(); database <= wanted.lastDatabase(); database++) {
+                if (node.store().floor(database) != 0) {
+                    floors.put(database, node.store().floor(database));
+                }
+            }
+            return Optional.of(new NamePage(header, floors, List.copyOf(byKey.values())));
         }
 
         @Override
         public Optional<NamePage> refusal(String reason) {
             return Optional.empty();
         }
-    }
-
-    private NamePage pageOf(PageHeader header, ChangePage page, WantedKeys wanted) {
-        Predicate<Key> isWanted = wanted.test();
-        Map<ByteBuffer, ChangedName> byKey = new LinkedHashMap<>();
-        for (ChangedName name : page.names()) {
-            if (!name.isHandedOver() && isWanted.test(name.key())) {
-                add(byKey, withoutSubkey(name));
-            }
-        }
-        SortedMap<Integer, Long> floors = new TreeMap<>();
-        for (int database = wanted.firstDatabase(); database <= wanted.lastDatabase(); database++) {
-            if (node.store().floor(database) != 0) {
-                floors.put(database, node.store().floor(database));
-            }
-        }
-        return new NamePage(header, floors, List.copyOf(byKey.values()));
     }
 
     private static ChangedName withoutSubkey(ChangedName name) {

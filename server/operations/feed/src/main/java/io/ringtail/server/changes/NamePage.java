@@ -5,7 +5,6 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.engine.record.Key;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -21,26 +20,24 @@ record NamePage(PageHeader header, SortedMap<Integer, Long> floors, List<Changed
     void write(MessageWriter out) {
         header.write(out);
         ReaderPosition.writeByDatabase(out, floors);
-        out.writeVarint(names.size());
-        for (ChangedName name : names) {
+        out.writeList(names, name -> {
             out.writeKey(name.key()).writeBoolean(name.expiredMillis() != 0);
             if (name.expiredMillis() != 0) {
                 out.writeLong(name.expiredMillis());
             }
-        }
+        });
     }
 
     static NamePage read(MessageReader in) {
-        NamePage page = new NamePage(PageHeader.read(in), ReaderPosition.readByDatabase(in), readNames(in));
+        NamePage page = new NamePage(
+                PageHeader.read(in),
+                ReaderPosition.readByDatabase(in),
+                in.readList(in.remaining(), NamePage::readName));
         in.finish();
         return page;
     }
 
-    private static List<ChangedName> readNames(MessageReader in) {
-        List<ChangedName> names = new ArrayList<>();
-        for (int left = in.readVarint(in.remaining()); left > 0; left--) {
-            names.add(new ChangedName(in.readKey(new Key()), false, in.readBoolean() ? in.readLong() : 0));
-        }
-        return names;
+    private static ChangedName readName(MessageReader in) {
+        return new ChangedName(in.readKey(new Key()), false, in.readBoolean() ? in.readLong() : 0);
     }
 }

@@ -32,8 +32,7 @@ public record ReaderPosition(
     public void write(MessageWriter out) {
         out.writeLong(epoch).writeByte(gapsMax).writeVarint(lists.size());
         lists.forEach((memberId, position) -> PageHeader.writePosition(out.writeLong(memberId), position));
-        out.writeVarint(gaps.size());
-        gaps.forEach(out::writeLong);
+        out.writeList(gaps, out::writeLong);
         writeByDatabase(out, floors);
         writeByDatabase(out, scans);
     }
@@ -46,10 +45,7 @@ public record ReaderPosition(
         for (int left = in.readVarint(in.remaining()); left > 0; left--) {
             lists.put(in.readLong(), PageHeader.readPosition(in));
         }
-        SortedSet<Long> gaps = new TreeSet<>();
-        for (int left = in.readVarint(in.remaining()); left > 0; left--) {
-            gaps.add(in.readLong());
-        }
+        SortedSet<Long> gaps = new TreeSet<>(in.readList(in.remaining(), MessageReader::readLong));
         return new ReaderPosition(epoch, gapsMax, lists, gaps, readByDatabase(in), readByDatabase(in));
     }
 

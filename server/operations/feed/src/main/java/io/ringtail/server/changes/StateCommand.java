@@ -2,6 +2,7 @@ package io.ringtail.server.changes;
 
 import io.ringtail.cluster.collection.OpenCollection;
 import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.changes.ChangedName;
 import io.ringtail.engine.record.CollectionType;
@@ -22,7 +23,6 @@ import io.ringtail.server.command.dump.StreamPages;
 import io.ringtail.server.command.json.DocumentReader;
 import io.ringtail.server.command.service.Arguments;
 import io.ringtail.server.session.WatchedKey;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,26 +42,22 @@ public final class StateCommand {
         ENTRY(64 << 10);
 
         private final int bytesMax;
-        private final byte[] word = ascii(name());
+        private final byte[] word = IndexEntry.bytes(name());
 
         Form(int bytesMax) {
             this.bytesMax = bytesMax;
         }
     }
 
-    private static final byte[] NAME = ascii("rt.state");
-    private static final byte[] VALUE = ascii("value");
-    private static final byte[] FIELD_PREFIX = ascii("field:");
+    private static final byte[] NAME = IndexEntry.bytes("rt.state");
+    private static final byte[] VALUE = IndexEntry.bytes("value");
+    private static final byte[] FIELD_PREFIX = IndexEntry.bytes("field:");
     private static final int HEAD_PARTS = 3;
 
     /** A larger set or hash is not walked to learn its size. */
     private static final int ELEMENTS_MAX = 4096;
 
     private StateCommand() {}
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
-    }
 
     public static void register(CommandTable table) {
         table.addRead("rt.state", 3, StateCommand::state)
@@ -141,9 +137,7 @@ public final class StateCommand {
         call.reply().simpleString(type == null ? "string" : type.title());
         call.reply().integer(expireAtMillis);
         call.reply().integer(version);
-        for (byte[] part : content) {
-            call.reply().bulk(part);
-        }
+        content.forEach(call.reply()::bulk);
     }
 
     private static List<byte[]> dump(Call call, Key key, @Nullable CollectionType type) {

@@ -141,10 +141,7 @@ public final class StateReads {
     }
 
     private void fitChunkTo(List<KeyState> states) {
-        long bytes = 0;
-        for (KeyState state : states) {
-            bytes += state.bytes();
-        }
+        long bytes = states.stream().mapToLong(KeyState::bytes).sum();
         long fitting = CHUNK_BYTES * states.size() / bytes;
         chunkKeys = Math.clamp(Math.min(2L * chunkKeys, fitting), CHUNK_KEYS_MIN, CHUNK_KEYS_MAX);
     }

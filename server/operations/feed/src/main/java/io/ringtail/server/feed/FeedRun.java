@@ -10,7 +10,9 @@ import io.ringtail.server.changes.ReaderPosition;
 import io.ringtail.server.changes.StateCommand;
 import io.ringtail.server.changes.StateReads;
 import io.ringtail.server.changes.WantedKeys;
+import io.ringtail.server.command.service.ChangeReaders.FeedFigures;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +50,12 @@ final class FeedRun {
     /** A run asks for the size of the stream that it finds, if entries of this size could exceed the limit. */
     private static final int ENTRY_BYTES = 64 << 10;
 
-    enum State {
+    /** A feed that goes on failing does so again within this time. */
+    private static final long FAILURE_SHOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record RunFailure(String reason, long nanos) {}
+
+    private enum State {
         STARTING,
         COPYING,
         FOLLOWING,
@@ -61,10 +68,13 @@ final class FeedRun {
     private final Loop loop;
     private final StateReads reads;
     private final StreamBytes sizes = new StreamBytes();
-    private final Consumer<String> failed;
     private volatile State state = State.STARTING;
     private volatile long coveredNanos;
     private volatile boolean isClosed;
+    private boolean hasFailed;
+
+    /** Of this run or an earlier one. */
+    private volatile @Nullable RunFailure lastFailure;
 
     /** The bytes of the position key. */
     private byte[] former = {};
@@ -74,27 +84,29 @@ final class FeedRun {
 
     private long storedNanos;
 
-    /** @param failed is told why the run has ended */
-    FeedRun(Feeds.Parts parts, FeedEntry feed, long coveredNanos, Consumer<String> failed) {
+    /** @param earlier the run that this one replaces. Its figures go on */
+    FeedRun(Feeds.Parts parts, FeedEntry feed, @Nullable FeedRun earlier) {
         this.parts = parts;
         this.feed = feed;
-        this.failed = failed;
-        this.coveredNanos = coveredNanos;
         loop = parts.loop();
+        coveredNanos = earlier == null ? loop.nanoTime() : earlier.coveredNanos;
+        lastFailure = earlier == null ? null : earlier.lastFailure;
         reads = new StateReads(parts.node(), parts.own(), StateCommand.Form.ENTRY);
     }
 
-    State state() {
-        return state;
+    FeedFigures figures() {
+        long nowNanos = loop.nanoTime();
+        RunFailure last = lastFailure;
+        String obstacle = last != null && nowNanos - last.nanos < FAILURE_SHOWN_NANOS ? last.reason : reads.obstacle();
+        return new FeedFigures(
+                feed.name(),
+                obstacle != null ? "stalled" : state.name().toLowerCase(Locale.ROOT),
+                TimeUnit.NANOSECONDS.toMillis(nowNanos - coveredNanos),
+                Objects.requireNonNullElse(obstacle, ""));
     }
 
-    long coveredNanos() {
-        return coveredNanos;
-    }
-
-    @Nullable
-    String obstacle() {
-        return reads.obstacle();
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     /** Whether it has stored a position, or found one. */
@@ -262,7 +274,8 @@ final class FeedRun {
     private void fail(String reason) {
         if (!isClosed) {
             close();
-            failed.accept(reason);
+            lastFailure = new RunFailure(reason, loop.nanoTime());
+            hasFailed = true;
         }
     }
 }

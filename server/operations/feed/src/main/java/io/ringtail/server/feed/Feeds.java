@@ -12,12 +12,11 @@ import io.ringtail.server.command.service.Services;
 import io.ringtail.server.command.service.Survey;
 import io.ringtail.server.config.Settings;
 import io.ringtail.server.job.wiring.OwnCommands;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,33 +28,14 @@ public final class Feeds {
 
     private static final int TICK_MILLIS = 100;
 
-    /** A feed that goes on failing does so again within this time. */
-    private static final long FAILURE_SHOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /** What a run works with. */
     record Parts(ClusterNode node, Loop loop, NameMessages messages, OwnCommands own, LongSupplier bytesMax) {}
-
-    /** One feed at this node, over all its runs. */
-    private static final class Running {
-        volatile FeedRun run;
-
-        /** Why the last run has ended. */
-        volatile @Nullable String failure;
-
-        volatile long failedNanos;
-
-        boolean hasEnded;
-        boolean isProposing;
-
-        Running(FeedRun run) {
-            this.run = run;
-        }
-    }
 
     final Parts parts;
     final FeedListing listing;
     private final DataLoop links;
-    private final Map<Long, Running> byId = new ConcurrentSkipListMap<>();
+    private final Map<Long, FeedRun> byId = new ConcurrentSkipListMap<>();
+    private final Set<Long> proposedIds = new HashSet<>();
     private volatile boolean isClosed;
     private boolean isTicking;
 
@@ -97,22 +77,22 @@ public final class Feeds {
         List<FeedEntry> own = isClosed || !isRunner()
                 ? List.of()
                 : parts.node.catalog().current().feeds();
-        byId.forEach((id, running) -> {
+        byId.forEach((id, run) -> {
             if (own.stream().noneMatch(feed -> feed.id() == id)) {
-                running.run.close();
+                run.close();
                 byId.remove(id);
+                proposedIds.remove(id);
             }
         });
         for (FeedEntry feed : own) {
-            Running running = byId.get(feed.id());
-            if (running == null) {
-                byId.put(feed.id(), new Running(begin(feed, links.loop().nanoTime())));
-            } else if (running.hasEnded || !running.run.feed.equals(feed)) {
-                running.run.close();
-                running.hasEnded = false;
-                running.run = begin(feed, running.run.coveredNanos());
-            } else if (feed.stage() != FeedEntry.Stage.BEGUN && running.run.hasBegun() && !running.isProposing) {
-                proposeBegun(feed, running);
+            FeedRun run = byId.get(feed.id());
+            if (run == null) {
+                begin(feed, null);
+            } else if (run.hasFailed() || !run.feed.equals(feed)) {
+                run.close();
+                begin(feed, run);
+            } else if (feed.stage() != FeedEntry.Stage.BEGUN && run.hasBegun() && proposedIds.add(feed.id())) {
+                proposeBegun(feed);
             }
         }
     }
@@ -128,20 +108,13 @@ public final class Feeds {
                         .anyMatch(id -> id == selfId);
     }
 
-    private FeedRun begin(FeedEntry feed, long coveredNanos) {
-        FeedRun run = new FeedRun(parts, feed, coveredNanos, reason -> {
-            if (byId.get(feed.id()) instanceof Running running) {
-                running.failure = reason;
-                running.failedNanos = links.loop().nanoTime();
-                running.hasEnded = true;
-            }
-        });
+    private void begin(FeedEntry feed, @Nullable FeedRun earlier) {
+        FeedRun run = new FeedRun(parts, feed, earlier);
         run.start();
-        return run;
+        byId.put(feed.id(), run);
     }
 
-    private void proposeBegun(FeedEntry feed, Running running) {
-        running.isProposing = true;
+    private void proposeBegun(FeedEntry feed) {
         var unused = CatalogProposal.of(
                         parts.node.catalog(),
                         now -> now.feeds().contains(feed)
@@ -150,29 +123,17 @@ public final class Feeds {
                                         .toList())
                                 : now)
                 // After a failure the next tick tries again.
-                .whenCompleteAsync((_, _) -> running.isProposing = false, links.loop());
+                .whenCompleteAsync((_, _) -> proposedIds.remove(feed.id()), links.loop());
     }
 
     /** Of the feeds that this node runs. */
     private List<FeedFigures> figures() {
-        return byId.values().stream().map(this::figuresOf).toList();
-    }
-
-    private FeedFigures figuresOf(Running running) {
-        FeedRun run = running.run;
-        long nowNanos = links.loop().nanoTime();
-        boolean hasJustFailed = running.failure != null && nowNanos - running.failedNanos < FAILURE_SHOWN_NANOS;
-        String obstacle = hasJustFailed ? running.failure : run.obstacle();
-        return new FeedFigures(
-                run.feed.name(),
-                obstacle != null ? "stalled" : run.state().name().toLowerCase(Locale.ROOT),
-                TimeUnit.NANOSECONDS.toMillis(nowNanos - run.coveredNanos()),
-                Objects.requireNonNullElse(obstacle, ""));
+        return byId.values().stream().map(FeedRun::figures).toList();
     }
 
     /** Begins no more work. */
     public void close() {
         isClosed = true;
-        byId.values().forEach(running -> running.run.close());
+        byId.values().forEach(FeedRun::close);
     }
 }

@@ -1,9 +1,9 @@
 package io.ringtail.server.migration;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.server.command.migrate.Words;
 import java.util.List;
+import java.util.Set;
 
 /** What a write that {@link Replay} sends does to keys. It decides whether the write may run twice. Pure. */
 enum Effect {
@@ -25,6 +25,8 @@ enum Effect {
     /** May read and change any key of any database. */
     UNBOUNDED;
 
+    private static final Set<String> ZADD_OPTIONS = Set.of("NX", "XX", "GT", "LT", "CH", "INCR");
+
     static Effect of(List<byte[]> request) {
         if (request.size() < 2) {
             return UNBOUNDED;
@@ -37,7 +39,7 @@ enum Effect {
             case "HSETEX" -> request.size() > 2 && Words.upperCase(request, 2).equals("KEEPTTL") ? UPDATES : SETS;
             // Redis logs these only for a key that exists, so the second run finds the key as the first one did.
             case "PEXPIREAT", "PERSIST", "HPEXPIREAT", "HPERSIST" -> SETS;
-            case "ZADD" -> request.size() > 2 && isOption(request.get(2)) ? UPDATES : SETS;
+            case "ZADD" -> request.size() > 2 && ZADD_OPTIONS.contains(Words.upperCase(request, 2)) ? UPDATES : SETS;
             case "HDEL", "HGETDEL", "SREM", "ZREM", "XDEL", "ZREMRANGEBYSCORE", "ZREMRANGEBYLEX" -> REMOVES;
             case "INCR", "INCRBY", "DECR", "DECRBY", "APPEND", "SETNX", "HSETNX", "HINCRBY", "ZINCRBY" -> UPDATES;
             case "LPUSH", "RPUSH", "LPOP", "RPOP", "LSET", "LREM", "LTRIM", "LINSERT", "ZPOPMIN", "ZPOPMAX" -> UPDATES;
@@ -51,9 +53,5 @@ enum Effect {
 
     static boolean isJsonRoot(byte[] path) {
         return path.length == 1 && (path[0] == '$' || path[0] == '.');
-    }
-
-    private static boolean isOption(byte[] word) {
-        return word.length <= 4 && new String(word, US_ASCII).matches("(?i)NX|XX|GT|LT|CH|INCR");
     }
 }

@@ -149,12 +149,11 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
             }
         }
         // A value that is too large for the server's memory stays so, and must not end the export.
-        List<List<byte[]>> dump = List.of(request("DUMP", key));
-        Reply dumped = server.exchange(dump).getFirst();
-        for (Backoff backoff = new Backoff(server.patienceMillis());
-                ReplyVerdict.of(dumped).mayPass() && backoff.pause(); ) {
-            dumped = server.exchange(dump).getFirst();
-        }
+        Backoff backoff = new Backoff(server.patienceMillis());
+        Reply dumped;
+        do {
+            dumped = server.exchange(List.of(request("DUMP", key))).getFirst();
+        } while (ReplyVerdict.of(dumped).mayPass() && backoff.pause());
         if (!writeDumped(key, endMillis, dumped)) {
             omissions.leaveOut(
                     key,

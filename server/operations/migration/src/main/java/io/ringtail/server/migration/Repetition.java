@@ -4,7 +4,6 @@ import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.RemoteServer;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +37,7 @@ final class Repetition {
 
     /** @param writes in their order, from the first that has failed to the last that was sent; split {@link #byKey} */
     static Plan plan(List<Write> writes) {
-        int first = (int)
-                writes.stream().takeWhile(write -> !write.outcome.mayPass()).count();
+        int first = firstFailure(writes);
         int changingCount = Math.max(first, changingCount(writes));
         BitSet repeated = new BitSet();
         repeated.set(changingCount, writes.size());
@@ -66,9 +64,11 @@ final class Repetition {
             }
         }
         for (List<Integer> indexes : indexesOfFailedKeys.values()) {
-            int start = startOf(indexes.stream().map(writes::get).toList());
+            List<Write> ofKey = indexes.stream().map(writes::get).toList();
+            int start = startOf(ofKey);
             if (start < 0) {
-                return new Stop(firstFailure(writes, indexes));
+                int failed = firstFailure(ofKey);
+                return new Stop(failed < ofKey.size() ? ofKey.get(failed) : writes.getFirst());
             }
             indexes.subList(0, start).forEach(repeated::clear);
         }
@@ -95,16 +95,13 @@ final class Repetition {
         if (effects.contains(Effect.OVERWRITES)) {
             return effects.lastIndexOf(Effect.OVERWRITES);
         }
-        Set<Effect> kinds = effects.isEmpty() ? Set.of() : EnumSet.copyOf(effects);
-        return kinds.size() > 1 || kinds.contains(Effect.UPDATES) ? -1 : 0;
+        return Set.copyOf(effects).size() > 1 || effects.contains(Effect.UPDATES) ? -1 : 0;
     }
 
-    private static Write firstFailure(List<Write> writes, List<Integer> indexes) {
-        return indexes.stream()
-                .map(writes::get)
-                .filter(write -> write.outcome.mayPass())
-                .findFirst()
-                .orElse(writes.getFirst());
+    /** The index of the first write that has met a passing error, or the count of all. */
+    private static int firstFailure(List<Write> writes) {
+        return (int)
+                writes.stream().takeWhile(write -> !write.outcome.mayPass()).count();
     }
 
     private static List<KeyName> names(Write write) {

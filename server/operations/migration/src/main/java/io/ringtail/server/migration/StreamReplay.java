@@ -1,7 +1,6 @@
 package io.ringtail.server.migration;
 
 import static io.ringtail.server.remote.RemoteServer.request;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringtail.server.collection.MessageDigests;
 import io.ringtail.server.command.CommandException;
@@ -76,7 +75,7 @@ final class StreamReplay {
             return List.of(command(words.getFirst(), options, trim, rest));
         }
         // A star is left of a repetition, which did nothing.
-        if (new String(Words.at(rest, 0), US_ASCII).endsWith("*")) {
+        if (Words.text(Words.at(rest, 0)).endsWith("*")) {
             return List.of();
         }
         byte[] name = message.size() == 2 ? message.getLast() : MessageDigests.of(rest.subList(1, rest.size()));
