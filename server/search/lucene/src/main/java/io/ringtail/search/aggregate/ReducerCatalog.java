@@ -1,11 +1,13 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.aggregate.ValueReducers.DistinctValues;
 import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
@@ -23,31 +25,24 @@ record ReducerCatalog(String function, List<String> arguments, ToIntFunction<Str
                 requireArguments(0, 0);
                 yield _ -> new NumberReducers.RowCount();
             }
-            case "SUM", "MIN", "MAX", "AVG" -> {
-                int column = column(1, 1);
-                yield _ -> new NumberReducers.NumberSummary(column, NumberReducers.Figure.valueOf(name));
-            }
-            case "STDDEV" -> {
-                int column = column(1, 1);
-                yield _ -> new NumberReducers.Deviation(column);
-            }
+            case "SUM", "MIN", "MAX", "AVG" ->
+                ofColumn((column, _) -> new NumberReducers.NumberSummary(column, NumberReducers.Figure.valueOf(name)));
+            case "STDDEV" -> ofColumn((column, _) -> new NumberReducers.Deviation(column));
             case "QUANTILE" -> quantile();
-            case "COUNT_DISTINCT" -> {
-                int column = column(1, 1);
-                yield budget -> new ValueReducers.DistinctValues(column, ValueReducers.Outcome.COUNT, budget);
-            }
-            case "TOLIST" -> {
-                int column = column(1, 1);
-                yield budget -> new ValueReducers.DistinctValues(column, ValueReducers.Outcome.LIST, budget);
-            }
-            case "COUNT_DISTINCTISH" -> {
-                int column = column(1, 1);
-                yield budget -> new DistinctSketch(column, budget);
-            }
+            case "COUNT_DISTINCT" ->
+                ofColumn((column, budget) -> new DistinctValues(column, ValueReducers.Outcome.COUNT, budget));
+            case "TOLIST" ->
+                ofColumn((column, budget) -> new DistinctValues(column, ValueReducers.Outcome.LIST, budget));
+            case "COUNT_DISTINCTISH" -> ofColumn(DistinctSketch::new);
             case "FIRST_VALUE" -> firstValue();
             case "RANDOM_SAMPLE" -> randomSample();
             default -> throw new SearchException("No such reducer `" + function + "`");
         };
+    }
+
+    private Reducer ofColumn(BiFunction<Integer, RowBudget, MergeableState<Datum>> state) {
+        int column = column(1, 1);
+        return budget -> state.apply(column, budget);
     }
 
     /** A third argument is the resolution of Redis' estimate. It has no effect on an exact quantile. */

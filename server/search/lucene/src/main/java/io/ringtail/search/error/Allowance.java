@@ -3,13 +3,20 @@ package io.ringtail.search.error;
 /** The time and the memory that one request may use at one node. Confined to the thread that runs the request. */
 public interface Allowance {
     /** For work that is bounded by its input. */
-    Allowance UNLIMITED = new Allowance() {
-        @Override
-        public void checkTime() {}
+    Allowance UNLIMITED = timeOnly(() -> {});
 
-        @Override
-        public void take(long bytes) {}
-    };
+    /** Counts no memory. */
+    static Allowance timeOnly(Runnable check) {
+        return new Allowance() {
+            @Override
+            public void checkTime() {
+                check.run();
+            }
+
+            @Override
+            public void take(long bytes) {}
+        };
+    }
 
     /**
      * Throws a {@link SearchException} if the time is over. It reads a clock, so a tight loop calls it now and then.

@@ -116,13 +116,11 @@ enum ExpressionFunction {
 
     /** A number serves as a string, because a field of a hash is both. */
     private byte[] text(Datum argument) {
-        return switch (argument) {
-            case Datum.Text text -> text.bytes();
-            case Datum.Numeric number -> NumberSpelling.format(number.value());
-            case Datum.Absent _, Datum.Items _ ->
-                throw new SearchException("Invalid type for an argument of function '" + name().toLowerCase(Locale.ROOT)
-                        + "'. Expected a string");
-        };
+        if (argument instanceof Datum.Absent || argument instanceof Datum.Items) {
+            throw new SearchException("Invalid type for an argument of function '" + name().toLowerCase(Locale.ROOT)
+                    + "'. Expected a string");
+        }
+        return TextFunctions.printed(argument);
     }
 
     private byte[] textOr(List<Datum> arguments, int index, String standard) {

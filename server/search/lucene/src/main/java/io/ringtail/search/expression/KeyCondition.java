@@ -15,6 +15,8 @@ public record KeyCondition(ExpressionNode expression, List<String> properties) {
     /** The property that holds the name of the key. */
     public static final String KEY_PROPERTY = "__key";
 
+    private static final int CHECKS_MAX = 1024;
+
     /** Throws a SearchException if the text is no expression. */
     public static KeyCondition parse(byte[] text) {
         Map<String, Integer> columns = new LinkedHashMap<>();
@@ -36,7 +38,7 @@ public record KeyCondition(ExpressionNode expression, List<String> properties) {
             // A null does not spread through the expression, so `!(@a == 1)` holds for a key without the property.
             row[1 + i] = values.get(i) == Datum.Absent.MISSING ? Datum.Absent.NULL : values.get(i);
         }
-        Evaluator evaluator = new Evaluator(new WorkMeter(new FixedWork()), Evaluator.Comparisons.STRICT);
+        Evaluator evaluator = new Evaluator(new WorkMeter(fixedWork()), Evaluator.Comparisons.STRICT);
         try {
             return evaluator.evaluate(expression, row).isTrue();
         } catch (SearchException failed) {
@@ -45,21 +47,12 @@ public record KeyCondition(ExpressionNode expression, List<String> properties) {
     }
 
     /** Bounds the work and not the time, so that all replicas decide alike. */
-    private static final class FixedWork implements Allowance {
-        private static final int CHECKS_MAX = 1024;
-
-        private int checks;
-
-        @Override
-        public void checkTime() {
-            if (++checks > CHECKS_MAX) {
+    private static Allowance fixedWork() {
+        int[] checks = {0};
+        return Allowance.timeOnly(() -> {
+            if (++checks[0] > CHECKS_MAX) {
                 throw new SearchException("The FILTER of the index takes too long");
             }
-        }
-
-        @Override
-        public void take(long bytes) {
-            throw new AssertionError("an expression keeps no memory");
-        }
+        });
     }
 }

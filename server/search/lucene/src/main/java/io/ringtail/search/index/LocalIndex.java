@@ -6,6 +6,7 @@ import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.document.DocumentMapper;
 import io.ringtail.search.document.UnfitValueException;
 import io.ringtail.search.error.SearchException;
+import io.ringtail.search.index.DocumentDirectory.Entry;
 import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.vector.SegmentLayout;
@@ -119,7 +120,7 @@ public final class LocalIndex implements Closeable {
      */
     public void update(byte[] id, @Nullable Content content, long nowMillis) throws IOException {
         asIndexer(() -> {
-            DocumentDirectory.Entry old = documents.find(id);
+            Entry old = documents.find(id);
             if (content != null) {
                 put(id, content, old, nowMillis);
             } else if (old != null) {
@@ -132,7 +133,7 @@ public final class LocalIndex implements Closeable {
     /** Whether a write may have taken a value away that the document of the key has. */
     public boolean mayLoseValues(byte[] id, Content content) throws IOException {
         return content.values().size() < definition.indexed().names().size()
-                && asIndexer(() -> documents.find(id) instanceof DocumentDirectory.Entry old
+                && asIndexer(() -> documents.find(id) instanceof Entry old
                         && old.writtenHlc() != content.writtenHlc()
                         && old.fingerprint() != mapper.fingerprint(content)
                         && mapper.mayHaveLost(old.present(), content));
@@ -140,8 +141,7 @@ public final class LocalIndex implements Closeable {
 
     /** Whether the key has a document that was made of another write. */
     public boolean hasOtherWrite(byte[] id, long writtenHlc) throws IOException {
-        return asIndexer(
-                () -> documents.find(id) instanceof DocumentDirectory.Entry old && old.writtenHlc() != writtenHlc);
+        return asIndexer(() -> documents.find(id) instanceof Entry old && old.writtenHlc() != writtenHlc);
     }
 
     /** Whether the index was opened with documents of an earlier definition or layout. The caller updates them all. */
@@ -303,8 +303,7 @@ public final class LocalIndex implements Closeable {
         throw new SearchException(definition.name() + ": no such index");
     }
 
-    private void put(byte[] id, Content content, DocumentDirectory.@Nullable Entry old, long nowMillis)
-            throws IOException {
+    private void put(byte[] id, Content content, @Nullable Entry old, long nowMillis) throws IOException {
         long fingerprint = mapper.fingerprint(content);
         if (old != null
                 && old.fingerprint() == fingerprint
@@ -316,11 +315,7 @@ public final class LocalIndex implements Closeable {
             // Lucene writes a whole column again for one new value. That pays only if it keeps a vector in its graph.
             if (!vectorFields.isEmpty()) {
                 writer.get().updateNumericDocValue(idTerm(id), DocumentLayout.WRITTEN, content.writtenHlc());
-                recent.note(id, content);
-                changed(
-                        id,
-                        new DocumentDirectory.Entry(
-                                fingerprint, old.expiryMillis(), content.writtenHlc(), old.present()));
+                changed(id, content, new Entry(fingerprint, old.expiryMillis(), content.writtenHlc(), old.present()));
                 return;
             }
         }
@@ -334,11 +329,8 @@ public final class LocalIndex implements Closeable {
         if (fields != null) {
             // Without a term Lucene only adds, and need not look for the id in every segment again.
             writer.get().updateDocument(old == null ? null : idTerm(id), fields);
-            recent.note(id, content);
-            changed(
-                    id,
-                    new DocumentDirectory.Entry(
-                            fingerprint, content.expiryMillis(), content.writtenHlc(), mapper.present(content)));
+            long present = mapper.present(content);
+            changed(id, content, new Entry(fingerprint, content.expiryMillis(), content.writtenHlc(), present));
         } else if (old != null) {
             delete(id);
         }
@@ -346,8 +338,7 @@ public final class LocalIndex implements Closeable {
 
     private void delete(byte[] id) throws IOException {
         writer.get().deleteDocuments(idTerm(id));
-        recent.note(id, null);
-        changed(id, null);
+        changed(id, null, null);
     }
 
     /** Deletes the documents of the slots in {@code [from, to)}. */
@@ -364,7 +355,8 @@ public final class LocalIndex implements Closeable {
         }
     }
 
-    private void changed(byte[] id, DocumentDirectory.@Nullable Entry entry) throws IOException {
+    private void changed(byte[] id, @Nullable Content content, @Nullable Entry entry) throws IOException {
+        recent.note(id, content);
         rests = 0;
         documents.put(id, entry);
         resizeBuffer();

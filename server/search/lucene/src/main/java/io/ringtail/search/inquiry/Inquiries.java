@@ -20,7 +20,7 @@ public final class Inquiries {
     private Inquiries() {}
 
     public static Inquiry search(IndexDefinition definition, List<byte[]> words) {
-        return SearchParser.parse(definition, words);
+        return new SearchParser(definition, words).parse();
     }
 
     public static Inquiry aggregate(IndexDefinition definition, List<byte[]> words) {
@@ -47,7 +47,9 @@ public final class Inquiries {
     /** @param isInLines for FT.EXPLAINCLI */
     public static Inquiry explain(IndexDefinition definition, List<byte[]> words, boolean isInLines) {
         return new ExplainInquiry(
-                definition, SearchParser.parse(definition, words).matching().query(), isInLines);
+                definition,
+                new SearchParser(definition, words).parse().matching().query(),
+                isInLines);
     }
 
     /** @param dictionaries the words of {@link SpellingOptions#dictionaries}. Only the client's node needs them */

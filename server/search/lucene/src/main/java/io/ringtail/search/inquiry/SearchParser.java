@@ -39,17 +39,13 @@ final class SearchParser {
     private int offset;
     private int limit = DEFAULT_LIMIT;
 
-    private SearchParser(IndexDefinition definition, List<byte[]> words) {
+    SearchParser(IndexDefinition definition, List<byte[]> words) {
         this.definition = definition;
         this.words = new ClauseWords(words);
         options = new QueryOptions(definition);
     }
 
-    static SearchInquiry parse(IndexDefinition definition, List<byte[]> words) {
-        return new SearchParser(definition, words).request();
-    }
-
-    private SearchInquiry request() {
+    SearchInquiry parse() {
         byte[] text = words.bytes("FT.SEARCH");
         while (words.hasNext()) {
             readOption();

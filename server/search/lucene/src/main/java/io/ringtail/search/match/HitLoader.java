@@ -92,7 +92,8 @@ public final class HitLoader {
     private @Nullable Loaded retest(Hit old, Content content, List<IndexableField> fields) throws IOException {
         HeapIndex alone = new HeapIndex();
         alone.add(fields);
-        Scope ofKey = new Scope(null, contents, new TimeOnly(allowance), 1, 0, List.of(), null);
+        // A retest keeps nothing, so what it takes must not add up over the rows.
+        Scope ofKey = new Scope(null, contents, Allowance.timeOnly(allowance::checkTime), 1, 0, List.of(), null);
         Matches changed = new Matches(alone.reader(), request, List.of(), ofKey);
         List<Hit> hits = changed.first(1).hits();
         if (hits.isEmpty()) {
@@ -109,16 +110,5 @@ public final class HitLoader {
         double distance = hasKnn ? distances[0] : Double.NaN;
         return new Loaded(
                 new Hit(old.doc(), old.id(), old.writtenHlc(), old.score(), distance, sortValue), content, distances);
-    }
-
-    /** A retest keeps nothing, so what it takes must not add up over the rows. */
-    private record TimeOnly(Allowance allowance) implements Allowance {
-        @Override
-        public void checkTime() {
-            allowance.checkTime();
-        }
-
-        @Override
-        public void take(long bytes) {}
     }
 }

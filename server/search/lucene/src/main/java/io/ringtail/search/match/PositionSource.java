@@ -43,22 +43,17 @@ sealed interface PositionSource {
         }
     }
 
-    record AnyOf(List<PositionSource> sources) implements PositionSource {
-        @Override
-        public Cursor open(LeafReader segment, WorkMeter meter) throws IOException {
-            List<Cursor> cursors = openAll(sources, segment, meter);
-            return doc -> union(present(cursors, doc, meter));
-        }
-    }
-
-    record AllOf(List<PositionSource> sources, @Nullable Proximity proximity) implements PositionSource {
+    /** @param needed so many of the sources must match: one of alternatives, and all of a conjunction */
+    record WordGroup(
+            List<PositionSource> sources,
+            int needed,
+            @Nullable Proximity proximity) implements PositionSource {
         @Override
         public Cursor open(LeafReader segment, WorkMeter meter) throws IOException {
             List<Cursor> cursors = openAll(sources, segment, meter);
             return doc -> {
                 List<int[]> positions = present(cursors, doc, meter);
-                boolean matches =
-                        positions.size() == cursors.size() && (proximity == null || proximity.holds(positions));
+                boolean matches = positions.size() >= needed && (proximity == null || proximity.holds(positions));
                 return union(matches ? positions : List.of());
             };
         }

@@ -238,9 +238,12 @@ final class QueryTranslator {
                 when expansion.ranks() ->
                     sources.add(positionsOfTerms(expander.expand(expansion.fields(), expansion.pattern())));
                 case Criterion.And and
-                when and.ranks() -> sources.add(new PositionSource.AllOf(positionsOf(and.operands()), and.proximity()));
+                when and.ranks() -> {
+                    List<PositionSource> all = positionsOf(and.operands());
+                    sources.add(new PositionSource.WordGroup(all, all.size(), and.proximity()));
+                }
                 case Criterion.Or or
-                when or.ranks() -> sources.add(new PositionSource.AnyOf(positionsOf(or.operands())));
+                when or.ranks() -> sources.add(new PositionSource.WordGroup(positionsOf(or.operands()), 1, null));
                 case Criterion.Weighted weighted -> sources.addAll(positionsOf(List.of(weighted.operand())));
                 default -> {}
             }
@@ -254,7 +257,7 @@ final class QueryTranslator {
             countClause(term.bytes().length);
             sources.add(new PositionSource.OfTerm(term));
         }
-        return new PositionSource.AnyOf(sources);
+        return new PositionSource.WordGroup(sources, 1, null);
     }
 
     private Query leaf(Query query, double weight) {

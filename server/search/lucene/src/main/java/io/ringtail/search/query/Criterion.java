@@ -68,8 +68,7 @@ public sealed interface Criterion {
         return switch (this) {
             case Word _, Preferred _, Weighted _ -> true;
             case Expansion expansion -> expansion.fields().stream().anyMatch(Criterion::isText);
-            case And and -> and.operands().stream().anyMatch(Criterion::ranks);
-            case Or or -> or.operands().stream().anyMatch(Criterion::ranks);
+            case And _, Or _ -> operands().stream().anyMatch(Criterion::ranks);
             case Constant _, Tags _, Range _, Circle _, VectorRange _, Missing _, Keys _, WrittenAfter _, Not _ ->
                 false;
         };

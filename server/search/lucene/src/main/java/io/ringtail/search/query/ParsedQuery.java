@@ -23,11 +23,6 @@ public record ParsedQuery(Criterion criterion, @Nullable Knn knn, List<Distance>
 
     /** The place of a name among the distances, or -1. */
     public int indexOfDistance(String name) {
-        for (int index = 0; index < distances.size(); index++) {
-            if (distances.get(index).name().equals(name)) {
-                return index;
-            }
-        }
-        return -1;
+        return distances.stream().map(Distance::name).toList().indexOf(name);
     }
 }

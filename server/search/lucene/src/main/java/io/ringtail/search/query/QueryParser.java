@@ -5,6 +5,7 @@ import io.ringtail.search.schema.SchemaField;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -78,7 +79,7 @@ public final class QueryParser {
     private @Nullable Criterion sequence(Supplier<@Nullable Criterion> part, BooleanSupplier goesOn) {
         List<Criterion> parts = new ArrayList<>();
         do {
-            addUnlessNull(parts, part.get());
+            Optional.ofNullable(part.get()).ifPresent(parts::add);
             text.skipSeparators();
         } while (goesOn.getAsBoolean());
         return parts.size() > 1 ? new Criterion.And(parts, options.proximity()) : onlyOrNull(parts);
@@ -88,7 +89,7 @@ public final class QueryParser {
     private @Nullable Criterion choice(Supplier<@Nullable Criterion> part, BooleanSupplier goesOn) {
         List<Criterion> parts = new ArrayList<>();
         do {
-            addUnlessNull(parts, part.get());
+            Optional.ofNullable(part.get()).ifPresent(parts::add);
         } while (takesBar(goesOn));
         return parts.size() > 1 ? new Criterion.Or(parts) : onlyOrNull(parts);
     }
@@ -233,12 +234,6 @@ public final class QueryParser {
         operandCount += count;
         if (operandCount > OPERANDS_MAX) {
             throw new SearchException("A query may have at most " + OPERANDS_MAX + " words and conditions");
-        }
-    }
-
-    private static void addUnlessNull(List<Criterion> parts, @Nullable Criterion part) {
-        if (part != null) {
-            parts.add(part);
         }
     }
 

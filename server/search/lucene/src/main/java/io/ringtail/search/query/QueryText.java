@@ -236,12 +236,8 @@ final class QueryText {
         return syntaxErrorAt(offset);
     }
 
-    SearchException syntaxErrorAt(int at) {
-        return errorAt("Syntax error", at);
-    }
-
     /** An error that quotes the word at an offset, or else the last word before it. */
-    SearchException errorAt(String problem, int at) {
+    SearchException syntaxErrorAt(int at) {
         int start = at;
         while (start > 0 && (start >= bytes.length || !WordSplitter.isWordByte(bytes[start]))) {
             start--;
@@ -250,7 +246,7 @@ final class QueryText {
             start--;
         }
         return new SearchException(
-                problem + " at offset " + at + " near " + quote(bytes, start, WordSplitter.endOfWord(bytes, start)));
+                "Syntax error at offset " + at + " near " + quote(bytes, start, WordSplitter.endOfWord(bytes, start)));
     }
 
     private static String quote(byte[] text, int from, int to) {

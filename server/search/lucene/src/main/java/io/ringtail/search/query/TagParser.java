@@ -19,7 +19,7 @@ final class TagParser {
     private final QueryText text;
     private final @Nullable SchemaField field;
     private final List<byte[]> tags = new ArrayList<>();
-    private final List<Criterion> patterns = new ArrayList<>();
+    private final List<Criterion> alternatives = new ArrayList<>();
 
     private TagParser(QueryText text, @Nullable SchemaField field) {
         this.text = text;
@@ -35,16 +35,15 @@ final class TagParser {
         TagParser parser = new TagParser(text, field);
         do {
             parser.readAlternative();
-            if (parser.tags.size() + parser.patterns.size() > TAGS_MAX) {
+            if (parser.tags.size() + parser.alternatives.size() > TAGS_MAX) {
                 throw new SearchException("A list may have at most " + TAGS_MAX + " tags");
             }
         } while (text.takes("|"));
         text.expect("}");
-        List<Criterion> alternatives = new ArrayList<>(parser.patterns);
         if (field != null && !parser.tags.isEmpty()) {
-            alternatives.add(new Criterion.Tags(field, parser.tags));
+            parser.alternatives.add(new Criterion.Tags(field, parser.tags));
         }
-        return alternatives;
+        return parser.alternatives;
     }
 
     private void readAlternative() {
@@ -52,7 +51,7 @@ final class TagParser {
         if (text.isAtWildcard()) {
             byte[] pattern = text.wildcard();
             if (field != null) {
-                patterns.add(Patterns.wildcard(List.of(field), pattern));
+                alternatives.add(Patterns.wildcard(List.of(field), pattern));
             }
             return;
         }
@@ -67,7 +66,7 @@ final class TagParser {
             return;
         }
         if (hasLeadingStar || hasTrailingStar) {
-            patterns.add(Patterns.affix(List.of(field), hasLeadingStar, tag, hasTrailingStar));
+            alternatives.add(Patterns.affix(List.of(field), hasLeadingStar, tag, hasTrailingStar));
             return;
         }
         if (tag.length == 0) {

@@ -1,6 +1,7 @@
 package io.ringtail.search.query;
 
 import io.ringtail.search.error.SearchException;
+import java.util.Arrays;
 
 /** A set of words or tags that a query describes and does not list. Immutable; nobody changes the arrays. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -38,11 +39,7 @@ public sealed interface TermPattern {
 
         /** The bytes that all matches begin with. */
         public byte[] prefix() {
-            byte[] prefix = new byte[prefixSize(elements)];
-            for (int i = 0; i < prefix.length; i++) {
-                prefix[i] = (byte) elements[i];
-            }
-            return prefix;
+            return Arrays.copyOf(text(), prefixSize(elements));
         }
 
         /** Whether the bytes in {@code [from, to)} match. After a mismatch only the latest star takes more text. */

@@ -5,7 +5,6 @@ import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.KeyCondition;
 import io.ringtail.search.text.Language;
 import io.ringtail.search.text.StopWords;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -22,10 +21,10 @@ final class SettingsParser {
     private static final Set<String> IDLE_OPTIONS = Set.of("NOOFFSETS", "NOHL", "NOFIELDS", "NOFREQS", "MAXTEXTFIELDS");
 
     private final ClauseWords words;
-    private final List<byte[]> prefixes = new ArrayList<>();
     private final Map<IndexSettings.SpecialField, String> specialFields = new HashMap<>();
     private final Set<String> idleOptions = new LinkedHashSet<>();
     private final BitSet skipWords = new BitSet();
+    private List<byte[]> prefixes = List.of();
     private boolean isOnJson;
     private IndexSettings.@Nullable Filter filter;
     private Language language = Language.ENGLISH;
@@ -63,10 +62,7 @@ final class SettingsParser {
         String option = word.toUpperCase(Locale.ROOT);
         switch (option) {
             case "ON" -> isOnJson = readIsOnJson();
-            case "PREFIX" -> {
-                prefixes.clear();
-                prefixes.addAll(words.counted(option, PREFIXES_MAX).rest());
-            }
+            case "PREFIX" -> prefixes = words.counted(option, PREFIXES_MAX).rest();
             case "FILTER" -> {
                 byte[] text = words.bytes(option);
                 filter = new IndexSettings.Filter(text, KeyCondition.parse(text));

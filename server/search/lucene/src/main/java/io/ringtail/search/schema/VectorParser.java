@@ -74,12 +74,6 @@ final class VectorParser {
             case "DISTANCE_METRIC" -> metric = choice(words, clause, DistanceMetric.values());
             case "INITIAL_CAP", "BLOCK_SIZE" -> words.count(clause);
             case String _ when !hasGraph -> throw unknown(attribute);
-            default -> readGraphAttribute(words, attribute, clause);
-        }
-    }
-
-    private void readGraphAttribute(ClauseWords words, String attribute, String clause) {
-        switch (attribute) {
             case "M" -> m = words.count(clause);
             case "EF_CONSTRUCTION" -> efConstruction = words.count(clause);
             case "EF_RUNTIME" -> efRuntime = words.count(clause);

@@ -71,7 +71,7 @@ public final class Indexes {
                                             && same.entry().createdHlc() == entry.createdHlc()
                                             && same.entry().words().equals(entry.words())
                                             && same.entry().synonyms().equals(entry.synonyms())
-                                    ? same.with(entry)
+                                    ? new SearchIndex(entry, same.definition(), same.prefixes())
                                     : SearchIndex.of(entry))
                             .toList());
             parsed = known;

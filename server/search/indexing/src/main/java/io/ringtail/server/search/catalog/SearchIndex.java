@@ -42,8 +42,4 @@ public record SearchIndex(IndexEntry entry, IndexDefinition definition, WatchedP
     public String fileName() {
         return entry.id() + "-" + Long.toHexString(entry.createdHlc());
     }
-
-    SearchIndex with(IndexEntry withOtherAliases) {
-        return new SearchIndex(withOtherAliases, definition, prefixes);
-    }
 }

@@ -7,8 +7,6 @@ import io.ringtail.search.error.SearchException;
 import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.IndexRequest;
-import io.ringtail.server.session.Parts;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -72,8 +70,8 @@ final class DocumentDeletion {
                         rows.stream().skip(1).map(row -> ((Reply.Bulk) row).bytes()))
                 .toArray(byte[][]::new);
         return context.own().run(index.entry().database(), Request.of(unlink)).thenApply(reply -> {
-            if (Parts.isError(reply)) {
-                throw new SearchException(new String(reply, 1, reply.length - 3, StandardCharsets.UTF_8));
+            if (OwnCommands.decode(reply) instanceof Reply.Failure(String text)) {
+                throw new SearchException(text);
             }
             return deleted >= total;
         });

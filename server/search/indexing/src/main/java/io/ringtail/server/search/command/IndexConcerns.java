@@ -55,14 +55,10 @@ record IndexConcerns(Supplier<SearchContext> context) {
                 : ofIndex;
     }
 
-    Concern ofDropIndex(Request request, int database) {
-        return named(1, has(request, "DD") ? Subject.WRITTEN_KEYS : Subject.INDEXES)
-                .find(request, database);
-    }
-
-    Concern ofOldDrop(Request request, int database) {
-        return named(1, has(request, "KEEPDOCS") ? Subject.INDEXES : Subject.WRITTEN_KEYS)
-                .find(request, database);
+    /** For a command that drops an index. One option decides whether the keys go too. */
+    Concern.Finder ofDrop(String option, Subject withOption, Subject without) {
+        return (request, database) ->
+                named(1, has(request, option) ? withOption : without).find(request, database);
     }
 
     /** An index gets the keys that are written before it and after it alike, unless it skips the older ones. */

@@ -7,6 +7,7 @@ import static io.ringtail.server.command.CommandFlag.NOSCRIPT;
 import static io.ringtail.server.command.CommandFlag.USES_DATABASE;
 import static io.ringtail.server.command.Concern.Subject.DOCUMENTS;
 import static io.ringtail.server.command.Concern.Subject.INDEXES;
+import static io.ringtail.server.command.Concern.Subject.WRITTEN_KEYS;
 
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.engine.record.Key;
@@ -74,10 +75,10 @@ public final class SearchCommands {
                         "O(N), N keys of a node, in the background",
                         "Adds fields to an index.",
                         "index SCHEMA ADD field [field ...]");
-        add("ft.dropindex", -2, DefinitionCommands::dropIndex, concerns::ofDropIndex)
+        add("ft.dropindex", -2, DefinitionCommands::dropIndex, concerns.ofDrop("DD", WRITTEN_KEYS, INDEXES))
                 .flags(DEFINES)
                 .docs("2.0.0", "O(1), or O(N) with DD", "Drops an index, and with DD its keys.", "index [DD]");
-        add("ft.drop", -2, DefinitionCommands::dropOfOld, concerns::ofOldDrop)
+        add("ft.drop", -2, DefinitionCommands::dropOfOld, concerns.ofDrop("KEEPDOCS", INDEXES, WRITTEN_KEYS))
                 .flags(DEFINES)
                 .docs("1.0.0", "O(N), or O(1) with KEEPDOCS", "Drops an index and its keys.", "index [KEEPDOCS]");
         add("ft.aliasadd", 3, DefinitionCommands::addAlias, concerns.named(2, INDEXES))

@@ -5,10 +5,13 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
+import io.ringtail.server.command.service.Fields;
+import io.ringtail.server.command.service.ReplyValues;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.ConfigurationException;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,19 +64,14 @@ record SearchConfig(Supplier<SearchContext> context) {
         Map<String, String> values = new TreeMap<>(FIXED);
         SETTINGS.forEach((name, setting) -> values.put(name, configuration.text(setting)));
         values.keySet().removeIf(name -> !option.equals("*") && !option.equals(name));
-        boolean isMap = reply.protocolVersion() == 3;
-        if (isMap) {
-            reply.mapHeader(values.size());
+        if (reply.protocolVersion() == 3) {
+            Fields map = new Fields();
+            values.forEach(map::add);
+            map.writeTo(reply);
         } else {
             reply.arrayHeader(values.size());
+            values.forEach((name, value) -> ReplyValues.write(reply, List.of(name, value)));
         }
-        values.forEach((name, value) -> {
-            if (!isMap) {
-                reply.arrayHeader(2);
-            }
-            reply.bulk(name);
-            reply.bulk(value);
-        });
     }
 
     private static void set(Configuration configuration, String option, String value) {

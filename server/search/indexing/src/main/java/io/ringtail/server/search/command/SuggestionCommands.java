@@ -8,6 +8,7 @@ import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
+import io.ringtail.server.command.service.ReplyValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -145,10 +146,8 @@ final class SuggestionCommands {
             if (hasScores) {
                 reply.doubleValue(each.score());
             }
-            if (hasPayloads && suggestion.payload().length == 0) {
-                reply.nullBulk();
-            } else if (hasPayloads) {
-                reply.bulk(suggestion.payload());
+            if (hasPayloads) {
+                ReplyValues.write(reply, suggestion.payload().length == 0 ? null : suggestion.payload());
             }
         }
     }

@@ -41,8 +41,6 @@ public final class KeyReader implements AutoCloseable {
     /** Bounds the work to see whether a large hash that lacks a field has come only in part. */
     private static final int COUNTED_FIELDS_MAX = 1024;
 
-    private static final String WHOLE_DOCUMENT = "$";
-
     /** How hard a read looks for parts of a key that this replica lacks. */
     public enum Scrutiny {
         NONE,
@@ -175,7 +173,7 @@ public final class KeyReader implements AutoCloseable {
     private @Nullable List<Content.Value> readDocument(Selection selection) {
         Set<String> distinct = new LinkedHashSet<>(selection.names());
         if (selection.isWhole()) {
-            distinct.add(WHOLE_DOCUMENT);
+            distinct.add(Selection.ROOT_PATH);
         }
         List<String> paths = List.copyOf(distinct);
         List<byte[]> texts = documents.read(key, paths);

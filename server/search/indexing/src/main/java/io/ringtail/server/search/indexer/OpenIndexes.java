@@ -73,7 +73,13 @@ public final class OpenIndexes {
             }
         }
         Ring now = node.ring();
-        boolean hasLost = now != ring && followRing(now);
+        boolean hasLost = false;
+        if (now != ring) {
+            ring = now;
+            for (OpenIndex index : open.values()) {
+                hasLost |= index.retain(now);
+            }
+        }
         for (SearchIndex index : wanted) {
             if (find(index) == null) {
                 hasLost |= open(index, now);
@@ -94,15 +100,6 @@ public final class OpenIndexes {
             home = made;
         }
         return home;
-    }
-
-    private boolean followRing(Ring now) throws IOException {
-        ring = now;
-        boolean hasLost = false;
-        for (OpenIndex index : open.values()) {
-            hasLost |= index.retain(now);
-        }
-        return hasLost;
     }
 
     private boolean open(SearchIndex index, Ring now) throws IOException {

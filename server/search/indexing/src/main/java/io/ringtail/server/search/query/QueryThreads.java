@@ -3,11 +3,13 @@ package io.ringtail.server.search.query;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.protocol.ReplyRefusedException;
+import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.inquiry.Inquiry;
 import io.ringtail.server.command.CommandException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -60,7 +62,7 @@ public final class QueryThreads {
     RequestAllowance allowance(Inquiry inquiry) {
         long asked = inquiry.timeoutMillis();
         long millis = asked < 0 ? usualTimeoutMillis.getAsLong() : asked == 0 ? TIMEOUT_MILLIS_MAX : asked;
-        return new RequestAllowance(clock, memory, () -> isStopped, Math.min(millis, TIMEOUT_MILLIS_MAX));
+        return new RequestAllowance(Math.min(millis, TIMEOUT_MILLIS_MAX));
     }
 
     public void stop() {
@@ -69,5 +71,44 @@ public final class QueryThreads {
 
     MemoryBudget memory() {
         return memory;
+    }
+
+    /** The time of one request at one node, and its part of the memory of clients. Confined to its thread. */
+    final class RequestAllowance implements Allowance, AutoCloseable {
+        /** Memory is taken in such steps, because all threads share the budget's counter. */
+        private static final int STEP_BYTES = 64 << 10;
+
+        private final long deadlineNanos;
+        private long usedBytes;
+        private long takenBytes;
+
+        private RequestAllowance(long timeoutMillis) {
+            deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        }
+
+        @Override
+        public void checkTime() {
+            if (clock.nanoTime() - deadlineNanos > 0 || isStopped) {
+                throw new SearchException("Timeout limit was reached");
+            }
+        }
+
+        @Override
+        public void take(long bytes) {
+            usedBytes += bytes;
+            if (usedBytes > takenBytes + STEP_BYTES) {
+                long more = usedBytes - takenBytes;
+                if (!memory.hasRoomFor(more)) {
+                    throw new SearchException(memory.refusal(usedBytes));
+                }
+                memory.add(more);
+                takenBytes = usedBytes;
+            }
+        }
+
+        @Override
+        public void close() {
+            memory.add(-takenBytes);
+        }
     }
 }

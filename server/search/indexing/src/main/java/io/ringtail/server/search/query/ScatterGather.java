@@ -256,7 +256,7 @@ final class ScatterGather {
     private void combine(ParsedRequest current, List<byte[]> all) {
         Inquiry inquiry = current.inquiry();
 
-        try (RequestAllowance allowance = searches.threads.allowance(inquiry)) {
+        try (QueryThreads.RequestAllowance allowance = searches.threads.allowance(inquiry)) {
             // The answers are here already, and the reply is about as large.
             allowance.take(2 * all.stream().mapToLong(answer -> answer.length).sum());
             if (batch != null) {

@@ -45,28 +45,27 @@ final class SearchMessages {
     // ---- asking; no answer is told from within the call
 
     void ask(long memberId, Share share, Consumer<Outcome> told) {
-        MessageWriter out = begin(Subject.SHARE);
-        share.write(out);
-        send(memberId, out, share.partitions(), told);
+        send(memberId, Subject.SHARE, share::write, share.partitions(), told);
     }
 
     void ask(long memberId, CursorRequest request, Consumer<Outcome> told) {
-        MessageWriter out = begin(Subject.CURSOR);
-        request.write(out);
-        send(memberId, out, new BitSet(), told);
+        send(memberId, Subject.CURSOR, request::write, new BitSet(), told);
     }
 
     /** The member answers if it has a version of the catalog, and refuses otherwise. */
     void askForCatalog(long memberId, long version, Consumer<Outcome> told) {
-        send(memberId, begin(Subject.CATALOG).writeLong(version), new BitSet(), told);
-    }
-
-    private static MessageWriter begin(Subject subject) {
-        return Calls.begin(new MessageWriter(), MessageType.SEARCH).writeByte(subject.ordinal());
+        send(memberId, Subject.CATALOG, out -> out.writeLong(version), new BitSet(), told);
     }
 
     /** A search may take long, so the call ends when the member falls silent, and not after a fixed time. */
-    private void send(long memberId, MessageWriter out, BitSet partitions, Consumer<Outcome> told) {
+    private void send(
+            long memberId,
+            Subject subject,
+            Consumer<MessageWriter> request,
+            BitSet partitions,
+            Consumer<Outcome> told) {
+        MessageWriter out = Calls.begin(new MessageWriter(), MessageType.SEARCH);
+        request.accept(out.writeByte(subject.ordinal()));
         CompletableFuture<Outcome> first = new CompletableFuture<>();
         Consumer<Outcome> once = outcome -> {
             if (first.complete(outcome)) {

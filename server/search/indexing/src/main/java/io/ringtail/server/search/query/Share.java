@@ -5,7 +5,6 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.Topology;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +73,7 @@ record Share(
                 .writeByte(request.kind().ordinal());
         out.writeText(request.level() == null ? "" : request.level().name());
         write(out, partitions);
-        out.writeVarint(request.words().size());
-        request.words().forEach(word -> out.writeBytes(word, 0, word.length));
+        out.writeList(request.words(), word -> out.writeBytes(word, 0, word.length));
         if (round != null) {
             out.writeVarint(round.revision).writeList(round.statistics, out::writeLong);
             out.writeBytes(round.batchStart, 0, round.batchStart.length);
@@ -91,10 +89,7 @@ record Share(
         IndexRequest.Kind kind = IndexRequest.Kind.values()[in.readVarint(IndexRequest.Kind.values().length - 1)];
         ConsistencyLevel level = level(in.readText(TEXT_BYTES_MAX));
         BitSet partitions = readPartitions(in);
-        List<byte[]> words = new ArrayList<>();
-        for (int left = in.readVarint(in.remaining()); left > 0; left--) {
-            words.add(in.readBytes(in.remaining()));
-        }
+        List<byte[]> words = in.readList(in.remaining(), _ -> in.readBytes(in.remaining()));
         Round round = (flags & HAS_ROUND) == 0
                 ? null
                 : new Round(in.readVarint(Integer.MAX_VALUE), readStatistics(in), in.readBytes(in.remaining()));

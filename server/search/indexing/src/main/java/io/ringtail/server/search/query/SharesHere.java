@@ -149,7 +149,7 @@ public record SharesHere(
                 ? null
                 : IndexPlacement.slotsOf(work.placement.ring(), share.partitions());
         try (KeyReader reader = readers.borrow();
-                RequestAllowance allowance = threads.allowance(inquiry)) {
+                QueryThreads.RequestAllowance allowance = threads.allowance(inquiry)) {
             Scope scope = new Scope(
                     slots,
                     new Contents(node, reader, work, end),

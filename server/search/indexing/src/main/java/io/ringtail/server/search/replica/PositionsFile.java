@@ -10,7 +10,6 @@ import io.ringtail.engine.changes.ChangePosition;
 import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.server.config.SmallFile;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
@@ -60,11 +59,7 @@ record PositionsFile(Store store, SmallFile file) {
                     || in.readLong() != topology.epoch()) {
                 return List.of();
             }
-            List<FollowedList> lists = new ArrayList<>();
-            for (int left = in.readVarint(Topology.MAX_MEMBERS); left > 0; left--) {
-                lists.add(readList(in));
-            }
-            return lists;
+            return in.readList(Topology.MAX_MEMBERS, PositionsFile::readList);
         } catch (CorruptionException | MalformedMessageException e) {
             return List.of();
         }
