@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * are written. Confined to one thread at a time.
  */
 public final class AggregateResult {
-    private final AggregatePlan plan;
+    /** Not the whole plan: an open cursor must not keep the parsed query, which no budget counts. */
+    private final List<PipelineStage> stages;
+
+    private final RowLayout layout;
     private final CursorOptions cursor;
     private final ArrayDeque<AggregateRow> rows = new ArrayDeque<>();
 
@@ -36,11 +39,12 @@ public final class AggregateResult {
 
     /** @param mayBeBatches whether the nodes were asked for a first batch */
     public AggregateResult(AggregatePlan plan, List<byte[]> parts, boolean mayBeBatches, Allowance allowance) {
-        this.plan = plan;
+        stages = plan.stages();
+        layout = plan.layout();
         cursor = Objects.requireNonNullElse(plan.cursor(), CursorOptions.DEFAULT);
         pageSize = cursor.count();
         start = mayBeBatches && plan.streams() ? new byte[0] : null;
-        counts = new long[plan.stages().size()];
+        counts = new long[stages.size()];
         add(parts, allowance);
     }
 
@@ -60,13 +64,13 @@ public final class AggregateResult {
      */
     public void add(List<byte[]> parts, Allowance allowance) {
         RowBudget budget = new RowBudget(allowance);
-        MergeableState<List<AggregateRow>> merged = plan.stages().getFirst().begin(start, budget);
+        MergeableState<List<AggregateRow>> merged = stages.getFirst().begin(start, budget);
         long counted = merge(parts, merged, allowance);
         List<AggregateRow> passed = merged.finish();
         byte[] next = merged instanceof RowBatch batch ? batch.nextStart() : null;
         long[] reached = counts.clone();
         for (int i = 0; i < counts.length; i++) {
-            PipelineStage stage = plan.stages().get(i);
+            PipelineStage stage = stages.get(i);
             if (i > 0) {
                 allowance.checkTime();
                 RowBudget ofInput = budget;
@@ -138,7 +142,7 @@ public final class AggregateResult {
 
     private void write(ReplyWriter reply, long shownTotal, int count) {
         RowsReply<AggregateRow> frame = new RowsReply<>();
-        frame.addPart("extra_attributes", row -> plan.layout().write(row, reply));
+        frame.addPart("extra_attributes", row -> layout.write(row, reply));
         frame.write(reply, shownTotal, rows.stream().limit(count).toList());
     }
 }

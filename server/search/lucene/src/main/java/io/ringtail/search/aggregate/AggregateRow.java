@@ -84,8 +84,10 @@ final class AggregateRow {
     }
 
     static AggregateRow read(AnswerReader in) {
-        AggregateRow row = new AggregateRow(in.integer(), in.packed(), in.data().toArray(Datum[]::new));
-        in.require(row.values.length <= COLUMNS_MAX);
-        return row;
+        long sequence = in.integer();
+        byte[] id = in.packed();
+        int width = in.size();
+        in.require(width <= COLUMNS_MAX);
+        return new AggregateRow(sequence, id, in.data(width).toArray(Datum[]::new));
     }
 }

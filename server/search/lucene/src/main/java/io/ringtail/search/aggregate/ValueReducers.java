@@ -51,7 +51,9 @@ final class ValueReducers {
 
         @Override
         public void merge(AnswerReader in) {
-            in.data().forEach(this::include);
+            for (int left = in.size(); left > 0; left--) {
+                include(in.data(1).getFirst());
+            }
         }
 
         private void include(Datum value) {

@@ -95,16 +95,16 @@ public final class AnswerReader {
     }
 
     /** The values are counted in the allowance only while they are read. */
-    public List<Datum> data() {
-        List<Datum> values = data(true);
+    public List<Datum> data(int count) {
+        List<Datum> values = data(count, true);
         allowance.take(Datum.OVERHEAD_BYTES - new Datum.Items(values).heapBytes());
         return values;
     }
 
     /** Arrays within arrays arise only behind a GROUPBY, so no node sends them. */
-    private List<Datum> data(boolean mayHaveArrays) {
+    private List<Datum> data(int count, boolean mayHaveArrays) {
         List<Datum> values = new ArrayList<>();
-        for (int left = size(); left > 0; left--) {
+        for (int left = count; left > 0; left--) {
             byte type = take(1).get();
             Datum value = switch (type) {
                 case AnswerWriter.MISSING -> Datum.Absent.MISSING;
@@ -113,7 +113,7 @@ public final class AnswerReader {
                 case AnswerWriter.TEXT -> Datum.of(packed());
                 default -> {
                     require(mayHaveArrays && type == AnswerWriter.ITEMS);
-                    yield new Datum.Items(data(false));
+                    yield new Datum.Items(data(size(), false));
                 }
             };
             // A short value takes more heap than bytes. The elements of an array are counted already.

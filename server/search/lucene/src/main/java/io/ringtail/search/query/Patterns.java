@@ -15,7 +15,7 @@ final class Patterns {
 
     /** A text with a star before it, behind it, or both. */
     static Criterion affix(List<SchemaField> fields, boolean hasLeadingStar, byte[] text, boolean hasTrailingStar) {
-        if (text.length < AFFIX_BYTES_MIN) {
+        if (spellings(fields, text).getFirst().length < AFFIX_BYTES_MIN) {
             return Criterion.Constant.NOTHING;
         }
         ByteArrayOutputStream pattern = new ByteArrayOutputStream();

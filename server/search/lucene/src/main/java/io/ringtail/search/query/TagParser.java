@@ -33,9 +33,10 @@ final class TagParser {
      */
     static List<Criterion> parse(QueryText text, @Nullable SchemaField field) {
         TagParser parser = new TagParser(text, field);
+        int count = 0;
         do {
             parser.readAlternative();
-            if (parser.tags.size() + parser.alternatives.size() > TAGS_MAX) {
+            if (++count > TAGS_MAX) {
                 throw new SearchException("A list may have at most " + TAGS_MAX + " tags");
             }
         } while (text.takes("|"));
