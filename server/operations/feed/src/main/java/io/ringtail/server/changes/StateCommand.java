@@ -158,11 +158,7 @@ public final class StateCommand {
         if (type == CollectionType.HASH) {
             return fields(call.collection());
         }
-        Record record = call.record();
-        byte[] value = type == null
-                ? Arrays.copyOfRange(
-                        record.valueArray(), record.valueOffset(), record.valueOffset() + record.valueSize())
-                : document(call, key);
+        byte[] value = type == null ? call.record().value() : document(call, key);
         return value.length > Form.ENTRY.bytesMax ? List.of() : List.of(VALUE, value);
     }
 

@@ -16,7 +16,6 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.service.Arguments;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -67,10 +66,7 @@ final class AppendCommand {
         boolean creates = Arguments.isFirstOf(call, CREATION, "MKSTREAM", "NOMKSTREAM");
         Key positionKey = call.key(POSITION_KEY, call.otherKey());
         Record stored = call.otherRecord();
-        byte[] position = call.readString(positionKey, stored)
-                ? Arrays.copyOfRange(
-                        stored.valueArray(), stored.valueOffset(), stored.valueOffset() + stored.valueSize())
-                : new byte[0];
+        byte[] position = call.readString(positionKey, stored) ? stored.value() : new byte[0];
         boolean isFormer = call.equal(FORMER, position) || call.execution().has(Flaw.FORMER_POSITION_UNCHECKED);
         OpenStream stream = call.trees().stream();
         boolean exists = call.open(stream, 1, OpenTree.Purpose.CHANGE);

@@ -3,9 +3,9 @@ package io.ringtail.server.psync;
 import io.ringtail.server.loop.ThreadHost;
 import io.ringtail.server.session.Connection;
 import io.ringtail.server.session.Session;
-import java.io.EOFException;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -97,13 +97,9 @@ final class FollowerLink {
 
     /** Sends a chunk of a file, or what is left before an end. Returns its size, or 0 if the connection is closed. */
     int send(FileChannel file, long offset, long end) throws IOException {
-        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - offset));
-        while (chunk.hasRemaining()) {
-            if (file.read(chunk, offset + chunk.position()) < 0) {
-                throw new EOFException("a temporary file has lost its end");
-            }
-        }
-        return send(chunk.array()) ? chunk.limit() : 0;
+        byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, end - offset)];
+        new DataInputStream(Channels.newInputStream(file.position(offset))).readFully(chunk);
+        return send(chunk) ? chunk.length : 0;
     }
 
     void closeWhenSent() {

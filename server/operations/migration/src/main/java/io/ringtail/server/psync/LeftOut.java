@@ -7,6 +7,8 @@ import io.ringtail.server.command.dump.RdbFile;
 import io.ringtail.server.migration.KeyExport;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,14 +27,12 @@ final class LeftOut implements KeyExport.Omissions {
     final JsonProbe json = new JsonProbe();
     private final String follower;
     private final boolean takesJson;
-    private final Set<Name> names = new HashSet<>();
+    private final Set<Name> names = ConcurrentHashMap.newKeySet();
     private final Set<Name> logged = new HashSet<>();
     private int database;
 
     /** What is not among the names. It never falls. */
-    private long others;
-
-    private volatile long count;
+    private final AtomicLong others = new AtomicLong();
 
     LeftOut(String follower, boolean takesJson) {
         this.follower = follower;
@@ -40,20 +40,19 @@ final class LeftOut implements KeyExport.Omissions {
     }
 
     long count() {
-        return count + (json.isRefused() ? 1 : 0);
+        return names.size() + others.get() + (json.isRefused() ? 1 : 0);
     }
 
     /** A key is about to be sent anew, or to be deleted. */
     void begin(Key key) {
         database = key.database();
-        if (!names.isEmpty() && names.remove(nameOf(key.userKey()))) {
-            count = names.size() + others;
+        if (!names.isEmpty()) {
+            names.remove(nameOf(key.userKey()));
         }
     }
 
     void cleared(int cleared) {
         names.removeIf(name -> name.database == cleared);
-        count = names.size() + others;
     }
 
     private Name nameOf(byte[] key) {
@@ -65,9 +64,8 @@ final class LeftOut implements KeyExport.Omissions {
         if (names.size() < KEPT_MAX) {
             names.add(nameOf(key));
         } else {
-            others++;
+            others.incrementAndGet();
         }
-        count = names.size() + others;
         if (logged.size() < LOGGED_MAX && logged.add(nameOf(key))) {
             LOG.warn(
                     "left out for the follower {}: {} in database {}: {}",

@@ -16,6 +16,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.config.Configuration;
 import io.ringtail.server.config.Settings;
+import io.ringtail.server.migration.ExportTarget;
 import io.ringtail.server.session.ReplyMode;
 import io.ringtail.server.session.Session;
 import java.util.Collections;
@@ -130,15 +131,10 @@ public final class PsyncCommands {
         Session session = check(call);
         Handshake handshake = handshakeOf(session);
         Configuration settings = runs.get().parts.services().configuration();
-        runs.get()
-                .begin(
-                        session,
-                        new FollowerRun.Terms(
-                                handshake.address(session),
-                                handshake.extent(),
-                                mayResume,
-                                handshake.target(settings.text(Settings.PSYNC_TARGET)),
-                                settings.isYes(Settings.PSYNC_JSON)));
+        ExportTarget target = handshake.target(settings.text(Settings.PSYNC_TARGET));
+        FollowerRun.Terms terms = new FollowerRun.Terms(
+                handshake.address(session), handshake.extent(), mayResume, target, settings.isYes(Settings.PSYNC_JSON));
+        runs.get().begin(session, terms);
     }
 
     private void replconf(Call call) {

@@ -5,6 +5,7 @@ import io.ringtail.server.migration.Spool;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
@@ -109,17 +110,12 @@ final class ReplicationStream extends OutputStream {
     }
 
     private void store() throws IOException {
-        buffer.flip();
-        long offset = storedOffset;
-        while (buffer.hasRemaining()) {
-            long at = offset % BACKLOG_BYTES;
-            int size = (int) Math.min(buffer.remaining(), BACKLOG_BYTES - at);
-            int written = backlog.write(buffer.slice(buffer.position(), size), at);
-            buffer.position(buffer.position() + written);
-            offset += written;
-        }
+        long at = storedOffset % BACKLOG_BYTES;
+        int beforeWrap = (int) Math.min(buffer.position(), BACKLOG_BYTES - at);
+        Channels.newOutputStream(backlog.position(at)).write(buffer.array(), 0, beforeWrap);
+        Channels.newOutputStream(backlog.position(0)).write(buffer.array(), beforeWrap, buffer.position() - beforeWrap);
+        storedOffset = offset();
         buffer.clear();
-        storedOffset = offset;
     }
 
     private void awaitLink() {

@@ -4,9 +4,9 @@ import io.ringtail.server.command.dump.Crc64;
 import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.migration.KeyExport;
 import io.ringtail.server.remote.RemoteServer;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -77,9 +77,7 @@ final class RestoreWriter implements KeyExport.Sink {
         summed.write(type);
         body.writeTo(summed);
         summed.write(new byte[] {(byte) (type == DumpPayload.HASH_OF_VALKEY ? VERSION_OF_VALKEY : VERSION), 0});
-        out.write(ByteBuffer.allocate(Long.BYTES)
-                .putLong(Long.reverseBytes(summed.checksum))
-                .array());
+        new DataOutputStream(out).writeLong(Long.reverseBytes(summed.checksum));
         out.write(OPTIONS);
     }
 

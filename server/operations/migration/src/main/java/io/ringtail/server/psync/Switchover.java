@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -109,18 +110,12 @@ final class Switchover {
 
     private CompletableFuture<byte[]> start(Runnable work) {
         require(!isRunning.getAndSet(true), "ERR a switch-over is under way");
-        CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        var unused = parts.threads().start("switchover", () -> {
-            try {
-                work.run();
-                isRunning.set(false);
-                reply.complete(OK);
-            } catch (RuntimeException | OutOfMemoryError e) {
-                isRunning.set(false);
-                reply.completeExceptionally(e);
-            }
-        });
-        return reply;
+        Executor ownThread = task -> {
+            var unused = parts.threads().start("switchover", task);
+        };
+        return CompletableFuture.runAsync(work, ownThread)
+                .whenComplete((_, _) -> isRunning.set(false))
+                .thenApply(_ -> OK);
     }
 
     private void pauseAndAwait(FollowerRun run, Options options) {

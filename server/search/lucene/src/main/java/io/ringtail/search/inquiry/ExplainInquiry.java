@@ -9,7 +9,6 @@ import io.ringtail.search.query.ParsedQuery;
 import io.ringtail.search.query.Proximity;
 import io.ringtail.search.query.TermPattern;
 import io.ringtail.search.schema.Coordinates;
-import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.Language;
 import io.ringtail.search.text.WordStemmer;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isInLines whether the reply is an array of lines, and not one string
  */
-record ExplainInquiry(IndexDefinition definition, ParsedQuery query, boolean isInLines) implements Inquiry {
+record ExplainInquiry(ParsedQuery query, boolean isInLines) implements Inquiry {
     private static final String INDENT = "  ";
     private static final int LINE_BYTES = 64;
 
@@ -121,7 +120,7 @@ record ExplainInquiry(IndexDefinition definition, ParsedQuery query, boolean isI
     }
 
     private String names(List<SchemaField> fields) {
-        return fields.equals(definition.textFields())
+        return fields.equals(query.options().definition().textFields())
                 ? ""
                 : fields.stream().map(SchemaField::name).collect(Collectors.joining("|", "@", ":"));
     }

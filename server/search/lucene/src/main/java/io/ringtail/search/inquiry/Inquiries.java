@@ -47,9 +47,7 @@ public final class Inquiries {
     /** @param isInLines for FT.EXPLAINCLI */
     public static Inquiry explain(IndexDefinition definition, List<byte[]> words, boolean isInLines) {
         return new ExplainInquiry(
-                definition,
-                new SearchParser(definition, words).parse().matching().query(),
-                isInLines);
+                new SearchParser(definition, words).parse().matching().query(), isInLines);
     }
 
     /** @param dictionaries the words of {@link SpellingOptions#dictionaries}. Only the client's node needs them */

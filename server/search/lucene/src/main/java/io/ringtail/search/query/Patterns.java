@@ -2,7 +2,7 @@ package io.ringtail.search.query;
 
 import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.LowerCase;
-import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -18,18 +18,9 @@ final class Patterns {
         if (spellings(fields, text).getFirst().length < AFFIX_BYTES_MIN) {
             return Criterion.Constant.NOTHING;
         }
-        ByteArrayOutputStream pattern = new ByteArrayOutputStream();
-        if (hasLeadingStar) {
-            pattern.write('*');
-        }
-        for (byte value : text) {
-            boolean isSpecial = value == '*' || value == '?' || value == '\\';
-            pattern.writeBytes(isSpecial ? new byte[] {'\\', value} : new byte[] {value});
-        }
-        if (hasTrailingStar) {
-            pattern.write('*');
-        }
-        return wildcard(fields, pattern.toByteArray());
+        String escaped = new String(text, StandardCharsets.ISO_8859_1).replaceAll("[*?\\\\]", "\\\\$0");
+        String pattern = (hasLeadingStar ? "*" : "") + escaped + (hasTrailingStar ? "*" : "");
+        return wildcard(fields, pattern.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** The text between the quotes of {@code w'...'}, with its backslashes. */

@@ -60,14 +60,10 @@ final class Completions {
             long end = behind(set, IndexEntry.bytes(start));
             visit(Math.max(1, end - rank));
             for (byte[] previous = {}; rank < end; rank++) {
-                byte[] member = set.at(rank).member();
-                Suggestion suggestion = Suggestion.of(member);
+                Suggestion suggestion = Suggestion.of(set.at(rank).member());
                 // Concurrent writes without a leader may leave two members of one text.
                 if (!Arrays.equals(previous, suggestion.text())) {
-                    offer(
-                            rank,
-                            IndexEntry.text(Arrays.copyOf(member, Suggestion.endOfText(member, 0))),
-                            suggestion.weight());
+                    offer(rank, IndexEntry.text(LowerCase.of(suggestion.text())), suggestion.weight());
                 }
                 previous = suggestion.text();
             }

@@ -23,23 +23,15 @@ record SearchConfig(Supplier<SearchContext> context) {
             Map.of("TIMEOUT", Settings.SEARCH_TIMEOUT, "DEFAULT_DIALECT", Settings.SEARCH_DEFAULT_DIALECT);
 
     /** How Ringtail behaves where Redis has a setting. No other value is taken. */
-    private static final Map<String, String> FIXED = Map.of(
-            "ON_TIMEOUT",
-            "fail",
-            "MINPREFIX",
-            "2",
-            "MINSTEMLEN",
-            "4",
-            "MAXEXPANSIONS",
-            "100000",
-            "MAXPREFIXEXPANSIONS",
-            "100000",
-            "MAXSEARCHRESULTS",
-            "1000000",
-            "MAXAGGREGATERESULTS",
-            "-1",
-            "CURSOR_MAX_IDLE",
-            "300000");
+    private static final Map<String, String> FIXED = Map.ofEntries(
+            Map.entry("ON_TIMEOUT", "fail"),
+            Map.entry("MINPREFIX", "2"),
+            Map.entry("MINSTEMLEN", "4"),
+            Map.entry("MAXEXPANSIONS", "100000"),
+            Map.entry("MAXPREFIXEXPANSIONS", "100000"),
+            Map.entry("MAXSEARCHRESULTS", "1000000"),
+            Map.entry("MAXAGGREGATERESULTS", "-1"),
+            Map.entry("CURSOR_MAX_IDLE", "300000"));
 
     static void register(CommandTable table, Supplier<SearchContext> context) {
         table.add("ft.config", -3, new SearchConfig(context)::run)

@@ -1,9 +1,9 @@
 package io.ringtail.server.search.command;
 
+import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.search.text.LowerCase;
 import io.ringtail.server.command.CommandException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * One entry of a list of suggestions. Immutable.
@@ -18,34 +18,16 @@ import java.util.Arrays;
 record Suggestion(byte[] text, float weight, byte[] payload) {
     /** What the members of a text begin with, whatever their weights. */
     static byte[] startOf(byte[] text) {
-        byte[] folded = LowerCase.of(text);
-        return ByteBuffer.allocate(folded.length + text.length + 2)
-                .put(folded)
-                .put((byte) 0)
-                .put(text)
-                .array();
-    }
-
-    /** The offset of the first zero byte from an offset on, or the size of the bytes. */
-    static int endOfText(byte[] bytes, int from) {
-        int end = from;
-        while (end < bytes.length && bytes[end] != 0) {
-            end++;
-        }
-        return end;
+        return IndexEntry.bytes(IndexEntry.text(LowerCase.of(text)) + '\0' + IndexEntry.text(text) + '\0');
     }
 
     static Suggestion of(byte[] member) {
-        int from = endOfText(member, 0) + 1;
-        int to = endOfText(member, from);
-        int payload = to + 1 + Float.BYTES;
-        if (payload > member.length) {
+        String[] parts = IndexEntry.text(member).split("\0", 3);
+        if (parts.length < 3 || parts[2].length() < Float.BYTES) {
             throw CommandException.WRONG_TYPE;
         }
-        return new Suggestion(
-                Arrays.copyOfRange(member, from, to),
-                ByteBuffer.wrap(member).getFloat(to + 1),
-                Arrays.copyOfRange(member, payload, member.length));
+        float weight = ByteBuffer.wrap(member).getFloat(member.length - parts[2].length());
+        return new Suggestion(IndexEntry.bytes(parts[1]), weight, IndexEntry.bytes(parts[2].substring(Float.BYTES)));
     }
 
     byte[] member() {

@@ -1,6 +1,7 @@
 package io.ringtail.server.search.command;
 
 import io.ringtail.cluster.collection.OpenTree;
+import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.collection.OpenSortedSet;
 import io.ringtail.server.command.Call;
@@ -32,14 +33,7 @@ final class SuggestionCommands {
                         "key string score [INCR] [PAYLOAD payload]");
         table.addChange("ft.sugdel", 3, SuggestionCommands::delete)
                 .docs("1.0.0", "O(log N)", "Removes a suggestion.", "key string");
-        table.addRead(
-                        "ft.suglen",
-                        2,
-                        call -> call.reply()
-                                .integer(WordList.SUGGESTIONS
-                                        .open(call, OpenTree.Purpose.READ)
-                                        .size()))
-                .docs("1.0.0", "O(1)", "Counts suggestions.", "key");
+        table.addRead("ft.suglen", 2, SuggestionCommands::count).docs("1.0.0", "O(1)", "Counts suggestions.", "key");
         table.addRead("ft.sugget", -3, SuggestionCommands::get)
                 .docs(
                         "1.0.0",
@@ -48,10 +42,15 @@ final class SuggestionCommands {
                         "key prefix [FUZZY] [WITHSCORES] [WITHPAYLOADS] [MAX count]");
     }
 
+    private static void count(Call call) {
+        OpenSortedSet set = WordList.SUGGESTIONS.open(call, OpenTree.Purpose.READ);
+        call.reply().integer(set.size());
+    }
+
     private static byte[] text(Call call) {
         Call.checkSize("the string", call.request().size(2), WordList.WORD_BYTES_MAX);
         byte[] text = call.bytes(2);
-        if (Suggestion.endOfText(text, 0) < text.length) {
+        if (IndexEntry.text(text).indexOf('\0') >= 0) {
             throw new CommandException("ERR a suggestion cannot have a zero byte");
         }
         return text;
