@@ -1,6 +1,5 @@
 package io.ringtail.server.migration;
 
-
 import io.ringtail.server.command.migrate.Words;
 import java.util.List;
 import java.util.Set;
