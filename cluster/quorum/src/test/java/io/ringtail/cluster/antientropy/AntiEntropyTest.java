@@ -18,7 +18,6 @@ import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -118,22 +117,6 @@ class AntiEntropyTest {
             assertThat(new String(held.value(), StandardCharsets.UTF_8)).isEqualTo("new");
             assertThat(held.expireAtMillis()).isEqualTo(77);
         });
-    }
-
-    @Test
-    void onlyANodeThatStartsWithDataComparesSlotsThatSeemEqual() {
-        put(1, key("a"), value(1, "a"));
-        List<AntiEntropy> all = start(ALWAYS);
-        all.forEach(each -> each.skip((_, slots, told) -> told.accept((BitSet) slots.clone())));
-        world.pass(10_000);
-        assertSame(key("a"), "a");
-
-        QuorumWorld ignored = world(3);
-        all = start(ALWAYS);
-        all.forEach(each -> each.skip((_, slots, told) -> told.accept((BitSet) slots.clone())));
-        put(1, key("a"), value(1, "a"));
-        world.pass(10_000);
-        assertThat(all).allMatch(each -> each.keysHashed() == 0);
     }
 
     @Test

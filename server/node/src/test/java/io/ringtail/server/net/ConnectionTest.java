@@ -109,10 +109,9 @@ class ConnectionTest {
                 for (int extra = 0; extra < 9; extra++) {
                     String[] request = Arrays.copyOf(name, name.length + extra);
                     Arrays.fill(request, name.length, request.length, "7");
-                    client.send(RawClient.encode(request));
-                    client.send(RawClient.encode("client", "reply", "on"));
-                    client.send(RawClient.encode("reset"));
-                    client.send(RawClient.encode("echo", "end"));
+                    // One write, because a further one may find the connection closed by QUIT.
+                    client.send(new String(RawClient.encode(request), StandardCharsets.US_ASCII)
+                            + "client reply on\r\nreset\r\necho end\r\n");
                     String reply = client.reply();
                     assertThat(reply).as(String.join(" ", request)).doesNotContain("internal error");
                     if (command.fullName().equals("quit")) {
