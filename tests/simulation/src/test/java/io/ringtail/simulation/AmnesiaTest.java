@@ -138,7 +138,7 @@ class AmnesiaTest {
                 .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        SeedRange.assertFindsInStrictRun("Linearizability", 371, options);
+        SeedRange.assertFindsInStrictRun("Linearizability", 53, options);
     }
 
     /** With two replicas no entry of all shards is committed without the one that has amnesia. */

@@ -205,7 +205,8 @@ class RestoredMomentsTest {
                 pacing.repeat(500, () -> random.nextLong(40 * MILLI), this::transact);
             }
             for (int node = 0; scene == Scene.SLOW_LINKS && node < scene.nodes; node++) {
-                cluster.suffer(new Fault(0, Fault.Kind.SLOW_SENDER, node, node, 5000 * MILLI, 80 * MILLI));
+                // This outlasts the backups. Over quick links the data grow faster than so many backups copy them.
+                cluster.suffer(new Fault(0, Fault.Kind.SLOW_SENDER, node, node, 25_000 * MILLI, 80 * MILLI));
             }
             if (scene == Scene.FAULTS) {
                 FaultPlan.draw(random, scene.nodes, 0, 2000 * MILLI, FAULTS)
