@@ -25,6 +25,7 @@ class DocumentationLinksTest {
     private static final Pattern LINK = Pattern.compile("\\[[^\\[\\]]*]\\(([^()\\s]+)\\)");
     private static final Pattern CODE = Pattern.compile("`[^`]*`");
     private static final Pattern LINK_TEXT = Pattern.compile("\\[([^\\[\\]]*)]\\([^()]*\\)");
+    private static final Pattern RUNBOOK = Pattern.compile("runbook: \"docs/troubleshooting\\.md#([^\"]+)\"");
 
     @Test
     void everyLinkLeadsToAFileAndAHeadingThatExist() throws IOException {
@@ -50,6 +51,19 @@ class DocumentationLinksTest {
         assertThat(bash.waitFor()).isZero();
         checkLinks(directory.resolve("of-deb"));
         checkLinks(directory.resolve("unpacked"));
+    }
+
+    @Test
+    void everyAlertLinksToAHeadingOfTheTroubleshootingPage() throws IOException {
+        Set<String> anchors = anchors(text(PROJECT.resolve("docs/troubleshooting.md")));
+        for (String file : List.of("packaging/monitoring/alerts.yml", "packaging/chart/alerts.yml")) {
+            String[] rules = Files.readString(PROJECT.resolve(file)).split("- alert: ", -1);
+            assertThat(Stream.of(rules).skip(1)).as(file).isNotEmpty().allSatisfy(rule -> {
+                Matcher runbook = RUNBOOK.matcher(rule);
+                assertThat(runbook.find()).as("has a runbook").isTrue();
+                assertThat(runbook.group(1)).isIn(anchors);
+            });
+        }
     }
 
     private static void checkLinks(Path root) throws IOException {
