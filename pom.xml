@@ -307,7 +307,7 @@
           <configuration>
             <argLine>${ringtail.test.options}</argLine>
             <forkCount>${ringtail.test.forks}</forkCount>
-            <!-- The same order on every machine. The long classes of the server come early enough that its JVMs end together. -->
+            <!-- The same order on every machine. The long classes of node and system-tests come early enough that their JVMs end together. -->
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

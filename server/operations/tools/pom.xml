@@ -11,7 +11,7 @@
   </parent>
   <artifactId>ringtail-tools</artifactId>
   <name>Ringtail tools</name>
-  <description>Backup and restore, import and export, and clusters of processes on one machine.</description>
+  <description>Backup and restore, and clusters of processes on one machine.</description>
   <dependencies>
     <dependency><groupId>io.ringtail</groupId><artifactId>ringtail-node</artifactId></dependency>
     <!-- For ringtail backup s3://. Web identities and roles need sts. -->

@@ -19,15 +19,15 @@ class SpecificationExampleTest {
     void theExampleIsWhatTheCodeWrites() throws IOException {
         String secret = "open sesame";
         byte[] hello = Handshake.encode(new Handshake.Hello(
-                1,
-                1,
+                7,
+                14,
                 Handshake.Purpose.DATA,
                 true,
                 new Handshake.Identity(0x77, 0x1234_5678_9abcL, 5, 1_700_000_000_000L),
                 new Handshake.Nonce(0x0001_0203_0405_0607L, 0x0809_0a0b_0c0d_0e0fL),
                 "ringtail", null));
         byte[] challenge = Handshake.encode(new Handshake.Challenge(
-                1,
+                14,
                 true,
                 new Handshake.Identity(0x77, 0x0000_0000_002aL, 9, 1_700_000_000_001L),
                 new Handshake.Nonce(0x1011_1213_1415_1617L, 0x1819_1a1b_1c1d_1e1fL)));
@@ -42,7 +42,7 @@ class SpecificationExampleTest {
                 Handshake.encodeReady(Handshake.proofOfAccepting(secret, hello, challenge))));
         written.writeBytes(RawPeer.framed(ping));
         written.writeBytes(RawPeer.framed(pong));
-        written.writeBytes(RawPeer.framed(Handshake.encode(new Handshake.Refused(Refusal.CLUSTER_NAME.code(), 1, 1))));
+        written.writeBytes(RawPeer.framed(Handshake.encode(new Handshake.Refused(Refusal.CLUSTER_NAME.code(), 7, 14))));
         Path specification = Path.of("../../docs/formats/node-protocol.md");
         StringBuilder example = new StringBuilder();
         Matcher line = HEX_LINE.matcher(Files.readString(specification));
