@@ -25,7 +25,7 @@ class DocumentedCommandsTest {
     private static final String OWN = "RT.";
     private static final int COMMANDS_OF_REDIS = 250;
     private static final Pattern COMMAND = Pattern.compile("`([A-Z][A-Z._-]+)`");
-    private static final Pattern OWN_HEADING = Pattern.compile("(?m)^## (RT\\.[A-Z]+)$");
+    private static final Pattern OWN_HEADING = Pattern.compile("(?m)^###? (RT\\.[A-Z]+)$");
 
     private static Set<String> served() throws IOException {
         Configuration configuration = new Configuration();
@@ -84,6 +84,9 @@ class DocumentedCommandsTest {
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("\\|", -1)[1])
                 .collect(Collectors.joining());
+        // One row stands for all commands of search.
+        assertThat(explained).contains("`FT.*`");
+        different.removeIf(name -> name.startsWith("FT."));
         assertThat(names(COMMAND, explained)).isEqualTo(different);
     }
 
