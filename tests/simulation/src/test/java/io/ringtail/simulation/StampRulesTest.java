@@ -265,6 +265,35 @@ final class StampRulesTest {
         });
     }
 
+    /** The script names the key only while it runs, after the borrower has had its stamp confirmed for others. */
+    @Test
+    void aBorrowerHasEachKeyOfASlotConfirmed() {
+        List<MessageType> sent = new ArrayList<>();
+        String reply = play(Set.of(), (stage, keys) -> {
+            set(stage, A, beside(keys.get(1)));
+            stage.awaitSync();
+            stage.lose((from, to, type) -> from == B && !sent.add(type));
+            String script = "return(redis.call('INCR','" + beside(keys.get(1)) + "'))";
+            return stage.ask(B, "EVAL " + script + " 2 " + keys.get(0) + " " + keys.get(1));
+        });
+        assertThat(reply).isEqualTo("2");
+        assertThat(sent).filteredOn(type -> type == CONFIRM).hasSize(2);
+    }
+
+    /** Only a quorum read counts its records toward the memory of clients before it keeps them. */
+    @Test
+    void aBorrowerReadsALargeRecordAtAQuorum() {
+        List<MessageType> sent = new ArrayList<>();
+        String reply = play(Set.of(), (stage, keys) -> {
+            assertThat(stage.ask(A, "SETRANGE " + keys.get(1) + " 19999 x")).isEqualTo("20000");
+            stage.awaitSync();
+            stage.lose((from, to, type) -> from == B && !sent.add(type));
+            return stage.ask(B, "BITOP OR " + keys.get(0) + " " + keys.get(1));
+        });
+        assertThat(reply).isEqualTo("20000");
+        assertThat(sent).contains(READ);
+    }
+
     /** Which of the two others follows A is not the story's business, so each of them is behind once. */
     @Test
     void aNewLeaderThatIsBehindGivesOutNoStampTwice() {

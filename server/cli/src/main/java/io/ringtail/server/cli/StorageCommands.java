@@ -89,7 +89,8 @@ final class StorageCommands {
 
     @Command(
             name = "check",
-            description = "Reads every byte of a data directory and compares it with its checksums; exits with 1 when something is damaged.")
+            description = "Verifies the checksums of a data directory, except search indexes and the change list;"
+                    + " exits with 1 when something is damaged.")
     static final class Check extends OnDirectory {
         @Override
         int run() throws IOException {

@@ -3,6 +3,9 @@ package io.ringtail.server.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.server.process.Patience;
+import io.ringtail.server.process.WireClient;
+import io.ringtail.server.session.Session;
+import io.ringtail.server.session.Sessions;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +58,20 @@ class PlannedStopTest {
                         .as("lost")
                         .isBetween(0L, (long) failed.get());
             }
+        }
+    }
+
+    @Test
+    void aBlockedClientThatIsDismissedIsClosedWithoutAReply(@TempDir Path directory) throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(directory, 1, "partitions", "16");
+                WireClient worker = new WireClient("127.0.0.1", cluster.port(0))) {
+            Sessions sessions = cluster.server(0).services().sessions();
+            worker.add("BLPOP", "jobs", "0").flush();
+            cluster.await("a blocked client", () -> sessions.all().stream().anyMatch(Session::isBlocked));
+
+            sessions.all().forEach(session -> session.connection().dismiss());
+
+            assertThat(worker.readToEnd(100)).isEmpty();
         }
     }
 

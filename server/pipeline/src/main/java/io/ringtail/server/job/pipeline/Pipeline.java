@@ -241,7 +241,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
 
     // ---- a head that waits
 
-    /** Null has the head run again. */
+    /** Null has the head run again. A blocked client that is dismissed gets an empty reply. */
     private void answer(byte @Nullable [] reply) {
         Job job = head;
         if (isClosed || job == null) {
@@ -252,7 +252,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             return;
         }
         turns.beginTurn();
-        if (session != null) {
+        if (session != null && reply.length > 0) {
             job.answer(reply);
             executor.delivered(job, session);
             job.answer(new byte[0]);
