@@ -108,6 +108,23 @@ final class ForeignReadsTest {
         }
     }
 
+    /** In the leader's group, behind the read, the outcome of the write would stay unknown. */
+    @Test
+    void aPlainWriteBehindAForwardedReadOutlivesItsLeader() {
+        try (Stage stage = synced(new Stage(Set.of(), 4))) {
+            int stranger = stranger(stage, "k");
+            int leader = replicas(stage, "k").getFirst();
+            stage.cut(stranger, leader, true);
+            CompletableFuture<String> reply = stage.send(stranger, "GET k;SET k v");
+            stage.pass(100);
+            stage.crash(leader, 60_000);
+            stage.passUntil(reply::isDone);
+
+            assertThat(reply).isCompletedWithValue("OK");
+            assertThat(stage.ask(stranger, "GET k")).isEqualTo("v");
+        }
+    }
+
     private static void assertAnsweredSoon(Stage stage, int node) {
         for (int i = 0; i < 3; i++) {
             CompletableFuture<String> reply = stage.send(node, "GET k");

@@ -269,8 +269,8 @@ final class JobRoutes {
         }
         plan.keysOf(job);
         boolean followsAll = mayWait || plan.isEmpty() || followsAll(job);
-        Queueing usual =
-                job.isRead() || job.command().has(CommandFlag.OVERWRITES) ? Queueing.BEHIND_OTHERS : Queueing.ALWAYS;
+        Queueing ofWrite = job.command().has(CommandFlag.OVERWRITES) ? Queueing.BEHIND_GROUPED : Queueing.ALWAYS;
+        Queueing usual = job.isRead() ? Queueing.BEHIND_OTHERS : ofWrite;
         footprint.begin(
                 followsAll ? Footprint.Reach.EVERYTHING : Footprint.Reach.SLOTS,
                 !mayWait && mayQueue(job) ? usual : Queueing.NEVER);

@@ -190,6 +190,7 @@ final class Lanes {
         private final Runnable send = this::send;
         private @Nullable List<Integer> otherSlots;
         private int detourCount;
+        private boolean hasGroupedJob;
 
         /** Whether the jobs go at the end of this turn, so that their routes are fresh. */
         private boolean isGathering;
@@ -202,7 +203,9 @@ final class Lanes {
         }
 
         boolean takes(Footprint job) {
-            return job.mayQueue() && (job.slot(0) == slot || (job.needsQueue() && detourCount < DETOURS_MAX));
+            return job.mayQueue()
+                    && (hasGroupedJob || job.mayFollowReads())
+                    && (job.slot(0) == slot || (job.needsQueue() && detourCount < DETOURS_MAX));
         }
 
         void claim(List<Integer> slots) {
@@ -222,6 +225,7 @@ final class Lanes {
             Entry entry = new Entry(job, to, awaited, window.add(job));
             entry.routed = isGathering ? to : null;
             entries.add(entry);
+            hasGroupedJob |= !entry.isForeignRead;
             detourCount += to.slot() == slot ? 0 : 1;
         }
 
