@@ -44,7 +44,7 @@ final class SteppedCluster implements AutoCloseable {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
         ServerImage image = ServerImage.get();
-        ServerJvm jvm = new ServerJvm(true, image.jvmOptions(), image.classPath());
+        ServerJvm jvm = new ServerJvm(true, image.jvmOptions(), List.of(), image.classPath());
         try (LocalCluster cluster = new LocalCluster(directory, out, jvm)) {
             step.run(cluster);
         }

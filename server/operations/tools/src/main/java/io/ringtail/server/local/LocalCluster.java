@@ -43,7 +43,7 @@ public final class LocalCluster implements AutoCloseable {
      * @param out told what is done
      */
     public LocalCluster(Path directory, PrintStream out) throws IOException {
-        this(directory, out, ServerJvm.likeThisOne(true));
+        this(directory, out, ServerJvm.likeThisOne(true, List.of()));
     }
 
     LocalCluster(Path directory, PrintStream out, ServerJvm jvm) throws IOException {
@@ -59,8 +59,9 @@ public final class LocalCluster implements AutoCloseable {
      * of the processors, whatever its threads want (sched(7), autogroups); these nodes are in one with this process, so
      * that a thread that gives way does so to all of them, as it would to its own where each node has a machine.
      */
-    public static LocalCluster ofThisProcess(Path directory, PrintStream out) throws IOException {
-        return new LocalCluster(directory, out, ServerJvm.likeThisOne(false));
+    public static LocalCluster ofThisProcess(Path directory, PrintStream out, List<String> jvmOptions)
+            throws IOException {
+        return new LocalCluster(directory, out, ServerJvm.likeThisOne(false, jvmOptions));
     }
 
     private LocalNode node(ClusterPlan plan, int number) {

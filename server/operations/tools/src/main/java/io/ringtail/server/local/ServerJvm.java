@@ -12,20 +12,21 @@ import java.util.List;
  *
  * @param outlivesUs whether it is to go on when this process, or its terminal, ends
  * @param options of the JVM, but for how much memory it takes
+ * @param userOptions override {@code options} and the sizes of memory
  */
-record ServerJvm(boolean outlivesUs, List<String> options, String classPath) {
+record ServerJvm(boolean outlivesUs, List<String> options, List<String> userOptions, String classPath) {
     private static final long MIB = 1 << 20;
 
     /** A terminal's Ctrl-C and its end are not for the nodes. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     /** With the class path and the options of this JVM. */
-    static ServerJvm likeThisOne(boolean outlivesUs) {
+    static ServerJvm likeThisOne(boolean outlivesUs, List<String> userOptions) {
         List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> !isOfThisProcess(option))
                 .toList();
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        return new ServerJvm(outlivesUs, options, classPath);
+        return new ServerJvm(outlivesUs, options, userOptions, classPath);
     }
 
     /**
@@ -46,7 +47,7 @@ record ServerJvm(boolean outlivesUs, List<String> options, String classPath) {
                 "-Xms96m", "-Xmn48m", "-XX:SurvivorRatio=4",
                 "-Xmx" + (limitMegabytes / 2 + 192) + "m",
                 "-XX:MaxDirectMemorySize=" + (limitMegabytes + 256) + "m"));
-        command.addAll(CollectorOptions.combine(usual, jvmOptions));
+        command.addAll(CollectorOptions.combine(CollectorOptions.combine(usual, userOptions), jvmOptions));
         command.addAll(List.of("-cp", classPath, "io.ringtail.server.cli.Main", "server"));
         command.addAll(serverOptions);
         return command;
