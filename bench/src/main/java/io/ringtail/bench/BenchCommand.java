@@ -4,6 +4,7 @@ import io.ringtail.bench.changes.ChangesCommand;
 import io.ringtail.bench.changes.RepairBenchCommand;
 import io.ringtail.bench.compare.EngineComparison;
 import io.ringtail.bench.datacenters.DatacentersBenchCommand;
+import io.ringtail.bench.figures.FiguresCommand;
 import io.ringtail.bench.gossip.GossipCommand;
 import io.ringtail.bench.load.ClientsCommand;
 import io.ringtail.bench.load.QuotasCommand;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench",
         subcommands = {
+            FiguresCommand.class,
             MixesCommand.class,
             LatencyCommand.class,
             LargeCommand.class,
