@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * The work of one kind of application: the data it starts with, and the operations it draws from. {@code
- * docs/benchmarks.md} describes the text that mixes are read from. Immutable.
+ * docs/measuring.md} describes the text that mixes are read from. Immutable.
  *
  * @param pipelineMin shallower pipelines are not measured
  * @param pipelineMax deeper pipelines are not measured
