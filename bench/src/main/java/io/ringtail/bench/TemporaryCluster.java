@@ -28,11 +28,11 @@ public final class TemporaryCluster {
      */
     public static int run(@Nullable Path parent, boolean isVerbose, Work work) throws IOException {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+        PrintStream out = isVerbose ? System.out : nowhere;
         String given = System.getenv().getOrDefault("RINGTAIL_JAVA_OPTS", "").strip();
         List<String> jvmOptions = given.isEmpty() ? List.of() : List.of(given.split("\\s+"));
         try (TemporaryDirectory data = TemporaryDirectory.create(parent, "ringtail-bench-");
-                LocalCluster cluster =
-                        LocalCluster.ofThisProcess(data.path(), isVerbose ? System.out : nowhere, jvmOptions);
+                LocalCluster cluster = LocalCluster.ofThisProcess(data.path(), out, jvmOptions);
                 Closeable _ = () -> cluster.down(true)) {
             return work.run(cluster);
         }

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  */
 record MarkedSection(String name, String rules, String body, String fingerprint) {
     private static final Pattern MARK = Pattern.compile("<!--\\s*(figures|end)\\b");
-    private static final Pattern SECTION = Pattern.compile("<!-- figures: ([a-z0-9-]+)\n"
-            + "((?:(?:peer|table|lines|last): .+\n"
+    private static final Pattern SECTION = Pattern.compile("<!-- figures: ([a-z0-9-]+)\\n"
+            + "((?:(?:peer|table|lines|last): .+\\n"
             + ")+)-->\n"
             + "(?s:(.*?))<!-- end (?:(\\w+) )?-->");
     private static final Pattern COMMAND = Pattern.compile("(?m)^ {4}(?:.*\\\\\n)*.+");
