@@ -59,6 +59,11 @@ public final class LocalCluster implements AutoCloseable {
      * of the processors, whatever its threads want (sched(7), autogroups); these nodes are in one with this process, so
      * that a thread that gives way does so to all of them, as it would to its own where each node has a machine.
      */
+    public static LocalCluster ofThisProcess(Path directory, PrintStream out) throws IOException {
+        return ofThisProcess(directory, out, List.of());
+    }
+
+    /** The same, with further options for the nodes' JVMs. */
     public static LocalCluster ofThisProcess(Path directory, PrintStream out, List<String> jvmOptions)
             throws IOException {
         return new LocalCluster(directory, out, ServerJvm.likeThisOne(false, jvmOptions));
