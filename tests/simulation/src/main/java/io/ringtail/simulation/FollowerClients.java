@@ -17,20 +17,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that change collections while a {@link ModelFollower} follows one node, and the checker {@code
- * FollowerEqualsKeys}: after the faults, the follower comes to have all keys as they are. Its link is cut at random
- * bytes. Confined to the world's thread.
+ * Clients that change large keys while a {@link ModelFollower} follows one node, and the checker {@code
+ * FollowerEqualsKeys}: after the faults, the follower comes to have all keys as they are, and no staging key. Its link
+ * is cut at random bytes. Confined to the world's thread.
  */
 final class FollowerClients implements StrictWorkload {
 
     static final String PREFIX = "p:";
 
+    /** Each write leaves this byte of a string equal to the first one. So a torn value shows. */
+    static final int TWIN_OFFSET = 17_000;
+
     private static final int LIFE_MILLIS = 1_000;
     private static final int NAME_COUNT = 40;
     private static final int CUT_ONE_IN = 100;
-    private static final List<String> KEYS = List.of("p:h", "p:h{1}", "p:l", "p:l{2}", "p:z", "p:z{3}", "p:s", "p:x");
+    private static final List<String> KEYS =
+            List.of("p:h", "p:h{1}", "p:l", "p:l{2}", "p:z", "p:z{3}", "p:s", "p:x", "p:t");
 
-    /** By the letter of the type. K is the key, E an element, and N a number. */
+    /** By the letter of the type. K is the key, E an element, N a number, V a large value, and C a byte. */
     private static final Map<Character, List<String>> CHANGES = Map.of(
             'h',
             List.of("HSET K E N E N E N E N", "HSET K E N", "HDEL K E E"),
@@ -38,6 +42,8 @@ final class FollowerClients implements StrictWorkload {
             List.of("RPUSH K E E E E", "LPUSH K E E E", "LINSERT K AFTER E E", "LREM K 0 E", "LTRIM K 1 -2"),
             's',
             List.of("SADD K E E E E", "SREM K E E"),
+            't',
+            List.of("SET K V", "BITFIELD K SET u8 0 C SET u8 #" + TWIN_OFFSET + " C", "SETRANGE K 20000 E", "DEL K"),
             'x',
             List.of("XADD K * E E", "XADD K MAXLEN 12 * E E"),
             'z',
@@ -96,9 +102,12 @@ final class FollowerClients implements StrictWorkload {
         List<String> forms = random.nextInt(40) == 0
                 ? List.of("DEL K", "PEXPIRE K N")
                 : Objects.requireNonNull(CHANGES.get(key.charAt(PREFIX.length())));
+        int letter = random.nextInt('a', 'z');
         return Stream.of(forms.get(random.nextInt(forms.size())).split(" ", -1))
                 .map(word -> switch (word) {
                     case "K" -> key;
+                    case "C" -> "" + letter;
+                    case "V" -> Character.toString(letter).repeat(TWIN_OFFSET + letter);
                     case "N" -> "" + random.nextInt(LIFE_MILLIS);
                     // A few of these make a key too large to be sent whole.
                     case "E" ->
@@ -123,15 +132,18 @@ final class FollowerClients implements StrictWorkload {
             case 'h' -> "HGETALL " + key;
             case 'l' -> "LRANGE " + key + " 0 -1";
             case 's' -> "SMEMBERS " + key;
+            case 't' -> "GETRANGE " + key + " 0 -1";
             case 'x' -> "XRANGE " + key + " - +";
             default -> "ZRANGE " + key + " 0 -1 WITHSCORES";
         };
         pacing.insist(() -> new Command(read, _ -> {}), result -> {
             Stream<String> elements = result.words().stream()
+                    .filter(word -> !word.isEmpty())
                     .gather(Gatherers.windowFixed(type == 'x' ? 3 : type == 'h' || type == 'z' ? 2 : 1))
                     .map(words -> String.join(" ", words));
             boolean isOrdered = type == 'l' || type == 'x';
-            if (follower.elements(key).equals((isOrdered ? elements : elements.sorted()).toList())) {
+            if (!follower.hasStagingKey()
+                    && follower.elements(key).equals((isOrdered ? elements : elements.sorted()).toList())) {
                 unequal.remove(key);
             } else {
                 world.afterMillis(LIFE_MILLIS, () -> compare(key));

@@ -6,6 +6,7 @@ import io.ringtail.protocol.ProtocolException;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.protocol.client.ReplyDecoder;
 import io.ringtail.protocol.client.ReplyLimits;
+import io.ringtail.server.command.dump.DumpPayload;
 import io.ringtail.server.command.dump.RdbFile;
 import io.ringtail.server.command.dump.RdbInput;
 import io.ringtail.server.command.dump.Rebuilding;
@@ -13,19 +14,23 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A replica as Redis is one, for collections. It has no groups of streams. Confined to the world's thread. */
+/** A replica as Redis is one. It has no groups of streams. Confined to the world's thread. */
 final class ModelFollower {
 
     private static final Pattern GREETING = Pattern.compile("\\s*\\+(?:CONTINUE|FULLRESYNC (\\w+) 0\\s+\\$(\\d+))\r\n");
 
-    /** A field or a member is its name, a blank and its value. */
+    private static final String STAGING_PREFIX = "ringtail-staging-";
+
+    /** A field or a member is its name, a blank and its value. A string is one element. */
     private final Map<String, List<String>> byKey = new TreeMap<>();
 
     private ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
@@ -43,6 +48,10 @@ final class ModelFollower {
 
     List<String> elements(String key) {
         return byKey.getOrDefault(key, List.of());
+    }
+
+    boolean hasStagingKey() {
+        return byKey.keySet().stream().anyMatch(key -> key.startsWith(STAGING_PREFIX));
     }
 
     /** Returns false if the node has refused. */
@@ -98,19 +107,47 @@ final class ModelFollower {
                     apply(command);
                 }
             });
+        } else {
+            DumpPayload string = DumpPayload.parse(payload, 0, payload.length, _ -> {});
+            setRange(
+                    IndexEntry.text(key),
+                    0,
+                    Arrays.copyOfRange(string.array(), string.offset(), string.offset() + string.size()));
+        }
+    }
+
+    private void setRange(String key, int at, byte[] bytes) {
+        byte[] former = IndexEntry.bytes(String.join("", elements(key)));
+        byte[] value = Arrays.copyOf(former, Math.max(former.length, at + bytes.length));
+        System.arraycopy(bytes, 0, value, at, bytes.length);
+        byKey.put(key, List.of(IndexEntry.text(value)));
+    }
+
+    private void checkNotTorn() {
+        for (String value : elements(FollowerClients.PREFIX + "t")) {
+            if (value.charAt(0) != value.charAt(FollowerClients.TWIN_OFFSET)) {
+                throw new IllegalStateException("a follower shows a torn string");
+            }
         }
     }
 
     private void apply(List<byte[]> command) {
         List<String> words = command.stream().map(IndexEntry::text).toList();
-        if (words.size() < 2 || !words.get(1).startsWith(FollowerClients.PREFIX)) {
+        if (words.getFirst().equals("EXEC")) {
+            checkNotTorn();
+        }
+        if (words.size() < 2
+                || !(words.get(1).startsWith(FollowerClients.PREFIX)
+                        || words.get(1).startsWith(STAGING_PREFIX))) {
             return;
         }
         List<String> held = byKey.computeIfAbsent(words.get(1), _ -> new ArrayList<>());
         List<String> rest = words.subList(2, words.size());
         switch (words.getFirst()) {
             case "RESTORE" -> restore(command.get(1), command.get(3));
-            case "UNLINK" -> held.clear();
+            case "UNLINK" -> byKey.remove(words.get(1));
+            case "RENAME" -> byKey.put(rest.getFirst(), Objects.requireNonNull(byKey.remove(words.get(1))));
+            case "SETRANGE" -> setRange(words.get(1), Integer.parseInt(rest.getFirst()), command.get(3));
             case "HDEL", "ZREM", "XDEL" -> rest.forEach(name -> held.removeIf(each -> each.startsWith(name + " ")));
             case "HSET", "ZADD" -> {
                 for (int i = words.getFirst().equals("HSET") ? 0 : 1; i < rest.size(); i += 2) {
@@ -141,7 +178,7 @@ final class ModelFollower {
                 held.subList(0, Integer.parseInt(rest.getFirst())).clear();
             }
             // A replica waits to be told that a key has expired.
-            case "PEXPIREAT", "PERSIST" -> {}
+            case "PEXPIRE", "PEXPIREAT", "PERSIST" -> {}
             default -> throw new IllegalStateException("a follower is sent " + words);
         }
     }

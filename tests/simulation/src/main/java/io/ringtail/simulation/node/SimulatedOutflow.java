@@ -42,7 +42,7 @@ final class SimulatedOutflow implements ThreadHost {
     SimulatedOutflow(Services services, ClusterNode node, NodeClients clients, NameMessages messages, Survey survey) {
         this.clients = clients;
         FollowerSetup setup =
-                new FollowerSetup(this, Path.of(System.getProperty("java.io.tmpdir")), SmallFile.NONE, 3, 2);
+                new FollowerSetup(this, Path.of(System.getProperty("java.io.tmpdir")), SmallFile.NONE, 3, 2, 4096);
         followers = new FollowerRuns(services, node, messages, clients.ownCommands(), survey, setup);
         evictor = new Evictor(services, node, survey, clients.ownCommands(), this);
     }

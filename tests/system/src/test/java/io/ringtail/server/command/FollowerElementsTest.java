@@ -204,11 +204,80 @@ class FollowerElementsTest {
             }
             await(ours, "INFO replication", "behind=0,left_out=0");
 
-            assertThat(Long.parseLong(ours.ask("INFO replication").replaceFirst("(?s).*,offset=(\\d+).*", "$1")))
-                    .isLessThan(8_000);
+            assertThat(offset(ours)).isLessThan(8_000);
             assertThat(Tools.content(redis.port())).as("seed %d", SEED).isEqualTo(Tools.content(ours.port()));
             assertThat(groups(theirs, "x")).isEqualTo(groups(ours, "x"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aLargeStringIsNeverTornAndLeavesNoStagingKey(int nodes) throws Exception {
+        try (LocalCluster cluster = start(nodes);
+                RealRedis redis = NewerServer.REDIS_8_8.start(directory)) {
+            RespSocket ours = clients.open(cluster.port(0), "SELECT 3");
+            RespSocket theirs = clients.open(redis.port(), "REPLICAOF 127.0.0.1 " + cluster.port(0));
+            await(ours, "INFO replication", "behind=0");
+            theirs.ask("SELECT 3");
+            int size = 12 << 20;
+            char letter = 'a';
+            for (String change : List.of(
+                    "DEL k",
+                    "FLUSHDB",
+                    "SET k small",
+                    "PEXPIREAT k 1",
+                    "RENAME k other",
+                    "APPEND k more",
+                    "SETBIT k 120000000 1",
+                    "PEXPIREAT k 9999999999999",
+                    "CLIENT KILL TYPE master")) {
+                String fill = "" + letter++;
+                ours.ask(List.of("SET", "k", fill.repeat(size)));
+                // The change comes while the string is staged, unless this thread misses that time.
+                await(
+                        theirs,
+                        "EVAL_RO"
+                            + " return{redis.call('getrange','k',0,0)==ARGV[1]or#redis.call('keys','ringtail-staging-*')>0}"
+                            + " 0 "
+                                + fill,
+                        ":1");
+                assertThat(theirs.ask("EVAL_RO"
+                                + " return{redis.call('getrange','k',9,9)==redis.call('getrange','k',ARGV[1],ARGV[1])}"
+                                + " 0 "
+                                + (size - 1)))
+                        .as("the string is whole")
+                        .contains(":1");
+                assertThat((change.startsWith("CLIENT") ? theirs : ours).ask(change))
+                        .doesNotStartWith("-");
+                await(ours, "INFO replication", "behind=0");
+                assertSameStrings(ours, theirs, change);
+            }
+            long before = offset(ours);
+            ours.ask("BITFIELD k SET u8 0 1 SET u8 90000000 1");
+            await(ours, "INFO replication", "behind=0");
+            assertThat(offset(ours) - before).isLessThan(8_000);
+            assertSameStrings(ours, theirs, "two blocks");
+
+            ours.ask(List.of("SET", "k", ("" + --letter).repeat(size / 2)));
+            assertThat(ours.ask("RT.SWITCHOVER 127.0.0.1:" + redis.port() + " TIMEOUT 60000"))
+                    .isEqualTo("OK");
+            theirs.ask("REPLICAOF NO ONE");
+            assertSameStrings(ours, theirs, "a shorter value");
+            ours.ask("RT.SWITCHOVER ABORT");
+            assertThat(Files.readString(directory.resolve("redis.log")))
+                    .doesNotContain("CRITICAL")
+                    .containsOnlyOnce("Full resync from");
+        }
+    }
+
+    private static void assertSameStrings(RespSocket ours, RespSocket theirs, String change) throws IOException {
+        for (String read : List.of("KEYS ringtail*", "DEBUG DIGEST-VALUE k other", "PEXPIRETIME k")) {
+            assertThat(theirs.ask(read)).as("%s after %s", read, change).isEqualTo(ours.ask(read));
+        }
+    }
+
+    private static long offset(RespSocket ours) throws IOException {
+        return Long.parseLong(ours.ask("INFO replication").replaceFirst("(?s).*,offset=(\\d+).*", "$1"));
     }
 
     @Test

@@ -43,7 +43,7 @@ final class ChangeSender {
         readNanos = coveredNanos;
         pingedNanos = parts.nanoTime();
         commands = new RestoreWriter(stream);
-        export = new StateExport(tools, commands);
+        export = new StateExport(tools, tools.answers(), commands);
         leftOut = tools.leftOut();
         answers = tools.answers();
         large = new LargeKeys(tools, commands, parts.node().options().flaws());
@@ -97,6 +97,16 @@ final class ChangeSender {
         }
         stream.flush();
         return hasWork;
+    }
+
+    void sendWholeKeys(OtherKeys others) throws IOException {
+        if (large.hasWholeKeys()) {
+            large.sendWholeKeys(() -> {
+                changesOffset = stream.offset();
+                others.send();
+            });
+            changesOffset = stream.offset();
+        }
     }
 
     /** Between two commands: sends what has been written, and waits for a follower that is away. */

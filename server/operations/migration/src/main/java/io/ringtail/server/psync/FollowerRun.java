@@ -122,6 +122,7 @@ final class FollowerRun {
     // Confined to the thread.
     private @Nullable ChangeSender sender;
     private boolean hasSentLength;
+    private List<Library> sentLibraries = List.of();
 
     FollowerRun(Parts parts, FollowerLink first, Terms terms) {
         this.parts = parts;
@@ -258,7 +259,7 @@ final class FollowerRun {
     }
 
     private void serve(WatchOfAll watch, Semaphore copying, Tools tools) throws IOException {
-        List<Library> libraries = libraries();
+        sentLibraries = libraries();
         first.beginLineFeeds();
         long watchVersion;
         try (FileChannel file = Spool.temporaryFile(parts.directory())) {
@@ -276,7 +277,7 @@ final class FollowerRun {
             send(file);
         }
         if (terms.extent.hasChanges()) {
-            follow(tools, () -> watch.isHeld(watchVersion), libraries);
+            follow(tools, () -> watch.isHeld(watchVersion));
         } else {
             first.closeWhenSent();
         }
@@ -333,35 +334,40 @@ final class FollowerRun {
         copyEndNanos = parts.nanoTime();
     }
 
-    private void follow(Tools tools, BooleanSupplier isWatched, List<Library> ofSnapshot) throws IOException {
-        record Taken(ChangeReader.Batch batch, long coveredNanos) {}
-        ChangeReader begun = Objects.requireNonNull(reader);
-        List<Library> libraries = ofSnapshot;
+    private void follow(Tools tools, BooleanSupplier isWatched) throws IOException {
         try (ReplicationStream opened =
                 new ReplicationStream(parts.directory(), first, terms.mayResume ? AWAY_NANOS_MAX : 0, () -> isEnded)) {
             stream = opened;
             ChangeSender changes = new ChangeSender(parts, opened, tools, lag, copyStartNanos);
             sender = changes;
-            while (isWatched.getAsBoolean()) {
-                Taken taken =
-                        await(parts.onLoop(() -> begun.next().thenApply(of -> new Taken(of, begun.coveredNanos()))));
-                switch (taken.batch) {
-                    case ChangeReader.States(List<KeyState> states) -> changes.send(states);
-                    case ChangeReader.Reset reset
-                    when reset.cause() == ChangeReader.Cause.CLEARING -> changes.clear(reset.databases());
-                    case ChangeReader.Reset _ ->
-                        throw new IOException("it needs a full copy, because the change lists lack what it has missed."
-                                + " If it was too far behind, raise change-list-bytes-max");
-                }
-                if (!libraries.equals(libraries())) {
-                    libraries = libraries();
-                    changes.sendLibraries();
-                }
-                if (changes.endBatch(taken.coveredNanos)) {
-                    parts.loop().execute(begun::hurry);
-                }
+            while (true) {
+                sendBatch(changes, isWatched);
+                changes.sendWholeKeys(() -> sendBatch(changes, isWatched));
             }
+        }
+    }
+
+    private void sendBatch(ChangeSender changes, BooleanSupplier isWatched) throws IOException {
+        record Taken(ChangeReader.Batch batch, long coveredNanos) {}
+        if (!isWatched.getAsBoolean()) {
             throw new IOException("the members no longer list all keys");
+        }
+        ChangeReader begun = Objects.requireNonNull(reader);
+        Taken taken = await(parts.onLoop(() -> begun.next().thenApply(of -> new Taken(of, begun.coveredNanos()))));
+        switch (taken.batch) {
+            case ChangeReader.States(List<KeyState> states) -> changes.send(states);
+            case ChangeReader.Reset reset
+            when reset.cause() == ChangeReader.Cause.CLEARING -> changes.clear(reset.databases());
+            case ChangeReader.Reset _ ->
+                throw new IOException("it needs a full copy, because the change lists lack what it has missed."
+                        + " If it was too far behind, raise change-list-bytes-max");
+        }
+        if (!sentLibraries.equals(libraries())) {
+            sentLibraries = libraries();
+            changes.sendLibraries();
+        }
+        if (changes.endBatch(taken.coveredNanos)) {
+            parts.loop().execute(begun::hurry);
         }
     }
 

@@ -11,9 +11,11 @@ import java.nio.file.Path;
  * @param settings see {@link KeptSettings}
  * @param rangeElements in one range of a {@link Shadow}, at most
  * @param stepRanges that one read compares, at most
+ * @param stepBytes of a string that are sent at once, at most; 1 KiB or more
  */
-public record FollowerSetup(ThreadHost threads, Path directory, SmallFile settings, int rangeElements, int stepRanges) {
+public record FollowerSetup(
+        ThreadHost threads, Path directory, SmallFile settings, int rangeElements, int stepRanges, int stepBytes) {
     public static FollowerSetup ofServer(Path directory, SmallFile settings) {
-        return new FollowerSetup(ThreadHost.SYSTEM, directory, settings, 256, 256);
+        return new FollowerSetup(ThreadHost.SYSTEM, directory, settings, 256, 256, 1 << 20);
     }
 }

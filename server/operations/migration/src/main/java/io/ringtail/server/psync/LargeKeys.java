@@ -2,9 +2,11 @@ package io.ringtail.server.psync;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.record.Key;
+import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.changes.NameMessages;
 import io.ringtail.server.loop.ThreadHost;
+import io.ringtail.server.psync.StringBlocks.BlockHashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -18,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The large keys that have changed, for one follower. They take turns in short steps, between the batches of small
- * keys. A collection is compared with its {@link Shadow}. Any other value is sent whole, and other keys go
- * on while it is read. A key that goes on changing rests between two passes. Confined to the follower's thread.
+ * keys. A collection is compared with its {@link Shadow}. Any other value is read whole, by a {@link WholePass}. A key
+ * that goes on changing rests between two passes. Confined to the follower's thread.
  */
 final class LargeKeys {
 
@@ -42,8 +44,11 @@ final class LargeKeys {
     /** For so long a key is sent whole after commands have failed to build it. */
     private static final long WHOLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** One step waits so long for a dump. */
-    private static final long DUMP_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** Whole keys have the thread for so long between two batches of small keys. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** The key of a {@link WholePass} has been deleted, or has been sent as a small key. */
+    private static final class OvertakenException extends IOException {}
 
     private final class Busy {
         final Key key;
@@ -63,9 +68,6 @@ final class LargeKeys {
         @Nullable
         Shadow shadow;
 
-        @Nullable
-        CompletableFuture<OwnAnswers.Read> dump;
-
         boolean isBuilding;
         long costNanos;
         long restEndNanos = threads.nanoTime();
@@ -80,14 +82,19 @@ final class LargeKeys {
         }
 
         boolean isDue(long nowNanos, boolean isUrgent) {
-            return isInPass()
+            return shadow != null
                     || (isChanged
+                            && !isInPass()
                             && (isUrgent || nowNanos - restEndNanos >= 0 || nowNanos - changedNanos > QUIET_NANOS));
+        }
+
+        void addCost(long nanos) {
+            costNanos += nanos;
+            restEndNanos = threads.nanoTime() + Math.min(REST_NANOS_MAX, REST_FACTOR * costNanos);
         }
 
         void endPass() {
             wholeKeys.remove(this);
-            dump = null;
             if (shadow != null) {
                 shadow.free();
                 shadow = null;
@@ -100,7 +107,6 @@ final class LargeKeys {
     private final FollowerRun.Tools tools;
     private final ShadowCache shadows;
     private final RestoreWriter commands;
-    private final StateExport export;
 
     /** In the order of their turns. */
     private final LinkedHashMap<ByteBuffer, Busy> byKey = new LinkedHashMap<>();
@@ -108,13 +114,18 @@ final class LargeKeys {
     /** The keys that wait to be sent whole. Only the first is being read, which bounds the memory. */
     private final LinkedHashSet<Busy> wholeKeys = new LinkedHashSet<>();
 
+    /** The key of the running {@link WholePass}. It counts as lacking even when deleted, for its staging key. */
+    private @Nullable Busy sending;
+
+    /** When whole keys next give way to the others. */
+    private long turnEndNanos;
+
     LargeKeys(FollowerRun.Tools tools, RestoreWriter commands, Set<Flaw> flaws) {
         this.flaws = flaws;
         this.tools = tools;
         this.commands = commands;
         shadows = tools.shadows();
         threads = tools.setup().threads();
-        export = new StateExport(tools, commands);
     }
 
     /** Notes a change. Returns false if the caller has to send the state itself. */
@@ -143,7 +154,7 @@ final class LargeKeys {
 
     /** How far the follower has been given all writes, if the reader has come to a time. */
     long coveredNanos(long readNanos) {
-        long lagNanos = 0;
+        long lagNanos = sending == null ? 0 : readNanos - sending.passCoveredNanos;
         for (Busy busy : byKey.values()) {
             if (busy.isInPass() || busy.isChanged) {
                 lagNanos =
@@ -162,24 +173,17 @@ final class LargeKeys {
         long startNanos = threads.nanoTime();
         while (true) {
             long nowNanos = threads.nanoTime();
-            boolean isFull = byKey.size() > COUNT_MAX
-                    || byKey.keySet().stream().mapToLong(ByteBuffer::limit).sum() > NAME_BYTES_MAX;
-            byKey.values()
-                    .removeIf(busy -> !busy.isInPass()
-                            && !busy.isChanged
-                            && (isFull || (nowNanos - busy.restEndNanos >= 0 && nowNanos - busy.wholeEndNanos >= 0)));
+            boolean isFull = dropIdleKeys();
             List<Busy> due = byKey.values().stream()
                     .filter(busy -> busy.isDue(nowNanos, isUrgent || isFull))
                     .limit(CROWDED_COUNT)
                     .toList();
             if (due.isEmpty()) {
-                return false;
+                return hasWholeKeys();
             }
             for (Busy busy : due) {
                 byKey.putLast(NameMessages.idOf(busy.key), busy);
-                if (busy.isDue(nowNanos, isUrgent || isFull)) {
-                    step(wholeKeys.contains(busy) ? wholeKeys.getFirst() : busy, isFull);
-                }
+                step(busy);
                 if (!isFull && threads.nanoTime() - startNanos >= nanos) {
                     return true;
                 }
@@ -187,7 +191,19 @@ final class LargeKeys {
         }
     }
 
-    private void step(Busy busy, boolean isFull) throws IOException {
+    /** Returns whether there were too many keys to take more changes. */
+    private boolean dropIdleKeys() {
+        long nowNanos = threads.nanoTime();
+        boolean isFull = byKey.size() > COUNT_MAX
+                || byKey.keySet().stream().mapToLong(ByteBuffer::limit).sum() > NAME_BYTES_MAX;
+        byKey.values()
+                .removeIf(busy -> !busy.isInPass()
+                        && !busy.isChanged
+                        && (isFull || (nowNanos - busy.restEndNanos >= 0 && nowNanos - busy.wholeEndNanos >= 0)));
+        return isFull;
+    }
+
+    private void step(Busy busy) throws IOException {
         long readNanos = tools.answers().readNanos();
         tools.answers().select(busy.key.database());
         if (!busy.isInPass()) {
@@ -197,24 +213,100 @@ final class LargeKeys {
             busy.isBuilding = false;
             busy.shadow = shadows.take(busy.key);
         }
-        if (wholeKeys.contains(busy)) {
-            maybeSendWhole(busy, isFull);
-        } else if (!compare(busy) && !build(busy)) {
+        if (!compare(busy) && !build(busy)) {
             wholeKeys.add(busy);
         }
-        busy.costNanos += tools.answers().readNanos() - readNanos;
-        busy.restEndNanos = threads.nanoTime() + Math.min(REST_NANOS_MAX, REST_FACTOR * busy.costNanos);
+        busy.addCost(tools.answers().readNanos() - readNanos);
     }
 
-    private void maybeSendWhole(Busy busy, boolean mustWait) throws IOException {
-        CompletableFuture<OwnAnswers.Read> dump = busy.dump == null ? export.beginDump(busy.key) : busy.dump;
-        busy.dump = dump;
-        if (mustWait || threads.await(dump, DUMP_WAIT_NANOS)) {
+    boolean hasWholeKeys() {
+        return !wholeKeys.isEmpty();
+    }
+
+    /** Returns when no key waits to be sent whole. */
+    void sendWholeKeys(OtherKeys others) throws IOException {
+        turnEndNanos = threads.nanoTime() + TURN_NANOS;
+        while (hasWholeKeys()) {
+            sending = wholeKeys.getFirst();
+            new WholePass(sending, others).run();
+        }
+        sending = null;
+    }
+
+    /** Reads one key whole, and sends it. Other keys are sent during its reads, and between the steps of a string. */
+    private final class WholePass implements OwnAnswers.Waiter {
+        private final Busy busy;
+        private final OtherKeys others;
+
+        WholePass(Busy busy, OtherKeys others) {
+            this.busy = busy;
+            this.others = others;
+        }
+
+        void run() throws IOException {
+            OwnAnswers answers = tools.answers().withWaiter(this);
+            BlockHashes former = shadows.blocksOf(busy.key);
+            shadows.forget(busy.key);
             commands.select(busy.key.database());
-            if (!export.write(busy.key, dump)) {
-                commands.command("UNLINK", busy.key.userKey());
+            boolean goesInBlocks = busy.type.equals("string") && !tools.target().isRingtail();
+            try {
+                if (!(goesInBlocks && sendString(answers, former))
+                        && !new StateExport(tools, answers, commands).write(busy.key)) {
+                    commands.command("UNLINK", busy.key.userKey());
+                }
+            } catch (OvertakenException e) {
+                if (goesInBlocks) {
+                    commands.command("UNLINK", StringBlocks.STAGING_KEY);
+                }
             }
+            busy.addCost(answers.readNanos());
             busy.endPass();
+        }
+
+        /** Returns false if the key has to be read in another way. */
+        private boolean sendString(OwnAnswers answers, BlockHashes former) throws IOException {
+            Key key = busy.key;
+            answers.select(key.database());
+            int stepBytes = tools.setup().stepBytes();
+            List<Reply> replies = new StringRead(answers, key.userKey(), stepBytes).run();
+            if (!(replies.getFirst() instanceof Reply.Int(long endMillis))
+                    || !(replies.getLast() instanceof Reply.Bulk(byte[] value))
+                    || value.length == 0) {
+                return false;
+            }
+            StringBlocks blocks = new StringBlocks(key, value, former, stepBytes);
+            blocks.send(key, endMillis, commands, this::giveWay);
+            tools.leftOut().begin(key);
+            // The shadows of many shorter strings would displace those of collections.
+            if (value.length > stepBytes / 4) {
+                shadows.keepBlocks(key, blocks.shadow);
+            }
+            return true;
+        }
+
+        @Override
+        public <T> T await(CompletableFuture<T> result) throws IOException {
+            // A key that is read in pages has many short waits.
+            while ((turnNanosLeft() == 0 || !threads.await(result, turnNanosLeft())) && !dropIdleKeys()) {
+                giveWay();
+            }
+            return tools.answers().waiter.await(result);
+        }
+
+        private long turnNanosLeft() {
+            return Math.max(0, turnEndNanos - threads.nanoTime());
+        }
+
+        private void giveWay() throws IOException {
+            if (!dropIdleKeys()) {
+                others.send();
+            }
+            turnEndNanos = threads.nanoTime() + TURN_NANOS;
+            commands.select(busy.key.database());
+            tools.leftOut().select(busy.key.database());
+            if (!wholeKeys.contains(busy)) {
+                throw new OvertakenException();
+            }
         }
     }
 

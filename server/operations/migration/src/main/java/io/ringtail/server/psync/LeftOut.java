@@ -51,6 +51,11 @@ final class LeftOut implements KeyExport.Omissions {
         }
     }
 
+    /** Goes on with a key of this database, after other keys have been sent. */
+    void select(int selected) {
+        database = selected;
+    }
+
     void cleared(int cleared) {
         names.removeIf(name -> name.database == cleared);
     }

@@ -30,7 +30,7 @@ final class OwnAnswers implements Answerer {
     }
 
     /** The replies to one pipeline, and how long they have taken. */
-    record Read(List<Reply> replies, long nanos) {}
+    private record Read(List<Reply> replies, long nanos) {}
 
     private final BiFunction<Integer, List<Request>, CompletableFuture<List<Reply>>> node;
     final Waiter waiter;
@@ -48,6 +48,10 @@ final class OwnAnswers implements Answerer {
         this.waiter = waiter;
     }
 
+    OwnAnswers withWaiter(Waiter other) {
+        return new OwnAnswers(node, other, threads);
+    }
+
     /** How long all reads have taken. The other duties of the waiter do not count. */
     long readNanos() {
         return readNanos;
@@ -60,7 +64,7 @@ final class OwnAnswers implements Answerer {
     @Override
     public List<Reply> exchange(List<List<byte[]>> requests) throws IOException {
         while (true) {
-            List<Reply> replies = requests.isEmpty() ? List.of() : finish(begin(requests));
+            List<Reply> replies = requests.isEmpty() ? List.of() : askOnce(requests);
             if (replies.stream()
                     .noneMatch(reply -> reply instanceof Reply.Failure of && PASSING.contains(of.prefix()))) {
                 return replies;
@@ -69,17 +73,14 @@ final class OwnAnswers implements Answerer {
         }
     }
 
-    /** Does not wait, and does not repeat a request. */
-    CompletableFuture<Read> begin(List<List<byte[]>> requests) {
+    /** Does not repeat a request. */
+    List<Reply> askOnce(List<List<byte[]>> requests) throws IOException {
         List<Request> all = requests.stream()
                 .map(words -> Request.of(words.toArray(byte[][]::new)))
                 .toList();
         long startNanos = threads.nanoTime();
-        return node.apply(database, all).thenApply(replies -> new Read(replies, threads.nanoTime() - startNanos));
-    }
-
-    List<Reply> finish(CompletableFuture<Read> begun) throws IOException {
-        Read read = waiter.await(begun);
+        Read read = waiter.await(
+                node.apply(database, all).thenApply(replies -> new Read(replies, threads.nanoTime() - startNanos)));
         readNanos += read.nanos;
         return read.replies;
     }

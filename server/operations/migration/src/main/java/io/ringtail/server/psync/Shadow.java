@@ -28,12 +28,12 @@ import java.util.Set;
  * <p>The deltas of the store cannot replace the comparison: checkpoints drop them, and long commands, merges and
  * repairs write none.
  */
-final class Shadow {
+final class Shadow implements CachedShadow {
 
     static final Set<String> TYPES = Set.of("set", "hash", "zset", "list", "stream");
 
     private static final int RANGE_BYTES = 64 << 10;
-    private static final int HEAP_BYTES = 400;
+    static final int HEAP_BYTES = 400;
     private static final int HEAD_PARTS = 5;
     private static final byte[] NONE = {};
 
@@ -96,7 +96,8 @@ final class Shadow {
         rank = 0;
     }
 
-    void free() {
+    @Override
+    public void free() {
         dropFrom(0);
         file.charge(-HEAP_BYTES - 2L * edits.key.length);
     }

@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.changes.NameMessages;
 import io.ringtail.server.migration.ExportTarget;
+import io.ringtail.server.psync.StringBlocks.BlockHashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -31,11 +32,18 @@ final class ShadowCache {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    private record OfString(BlockHashes blocks, ShadowFile file, long heapBytes) implements CachedShadow {
+        @Override
+        public void free() {
+            file.charge(-heapBytes);
+        }
+    }
+
     private final FollowerSetup setup;
     private final IntPredicate allSpeak;
     private final ExportTarget target;
     private final ShadowFile file;
-    private final LinkedHashMap<ByteBuffer, Shadow> byKey = new LinkedHashMap<>();
+    private final LinkedHashMap<ByteBuffer, CachedShadow> byKey = new LinkedHashMap<>();
     private long optionalNanos;
 
     /** @param allSpeak tells whether all members speak a version of the node protocol */
@@ -70,21 +78,34 @@ final class ShadowCache {
     }
 
     Shadow create(Key key, String type) throws IOException {
+        forget(key);
         return new Shadow(key.userKey(), type, file, setup, target);
     }
 
     /** The caller keeps the shadow again, or frees it. */
     @Nullable
     Shadow take(Key key) {
-        return byKey.isEmpty() ? null : byKey.remove(NameMessages.idOf(key));
+        ByteBuffer id = NameMessages.idOf(key);
+        return byKey.get(id) instanceof Shadow shadow && byKey.remove(id, shadow) ? shadow : null;
     }
 
-    void keep(Key key, Shadow shadow) {
+    void keep(Key key, CachedShadow shadow) {
         byKey.put(NameMessages.idOf(key), shadow);
     }
 
+    BlockHashes blocksOf(Key key) {
+        return byKey.get(NameMessages.idOf(key)) instanceof OfString string ? string.blocks : BlockHashes.NONE;
+    }
+
+    void keepBlocks(Key key, BlockHashes blocks) {
+        long heapBytes = Shadow.HEAP_BYTES + key.size() + (long) Long.BYTES * blocks.hashes().length;
+        file.charge(heapBytes);
+        keep(key, new OfString(blocks, file, heapBytes));
+        boolean ignored = makeRoom();
+    }
+
     void forget(Key key) {
-        if (take(key) instanceof Shadow shadow) {
+        if (!byKey.isEmpty() && byKey.remove(NameMessages.idOf(key)) instanceof CachedShadow shadow) {
             shadow.free();
         }
     }
@@ -118,9 +139,7 @@ final class ShadowCache {
             step = shadow.step(answers);
             var _ = shadow.takeCommands();
         } while (step == Shadow.Step.GOES_ON && shadow.version() == state.version() && !file.isFull());
-        if (export.write(state.key(), export.beginDump(state.key()))
-                && step == Shadow.Step.PASSED
-                && isUnchanged(shadow, state, answers)) {
+        if (export.write(state.key()) && step == Shadow.Step.PASSED && isUnchanged(shadow, state, answers)) {
             keep(state.key(), shadow);
         } else {
             shadow.free();

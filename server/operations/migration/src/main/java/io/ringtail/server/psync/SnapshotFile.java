@@ -22,7 +22,7 @@ record SnapshotFile(FollowerRun.Parts parts, FollowerRun.Tools tools, StateReads
     long write(FileChannel file, int databases) throws IOException {
         byte[] libraries = extent.hasFunctions() ? tools.answers().libraries() : new byte[DumpPayload.FOOTER_SIZE];
         RdbOutput out = new RdbOutput(file, libraries);
-        StateExport export = new StateExport(tools, out);
+        StateExport export = new StateExport(tools, tools.answers(), out);
         for (int database = 0; extent.hasKeys() && database < databases; database++) {
             out.select(database);
             long cursor = 0;

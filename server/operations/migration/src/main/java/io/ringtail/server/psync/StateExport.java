@@ -5,7 +5,6 @@ import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.migration.KeyExport;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Gives the values of keys to a sink, in the form that one follower reads. Confined to the follower's thread. */
 final class StateExport {
@@ -17,8 +16,8 @@ final class StateExport {
     private final KeyExport export;
     private boolean hasValue;
 
-    StateExport(FollowerRun.Tools tools, KeyExport.Sink sink) {
-        answers = tools.answers();
+    StateExport(FollowerRun.Tools tools, OwnAnswers answers, KeyExport.Sink sink) {
+        this.answers = answers;
         leftOut = tools.leftOut();
         KeyExport.Sink noted = (key, endMillis, type, size, body) -> {
             hasValue = true;
@@ -35,7 +34,7 @@ final class StateExport {
     /** A large key is read again. Returns whether the sink has got a value. */
     boolean write(KeyState state) throws IOException {
         if (isLarge(state)) {
-            return write(state.key(), beginDump(state.key()));
+            return write(state.key());
         }
         byte[] key = state.key().userKey();
         leftOut.begin(state.key());
@@ -47,19 +46,15 @@ final class StateExport {
         return hasValue;
     }
 
-    CompletableFuture<OwnAnswers.Read> beginDump(Key key) {
-        answers.select(key.database());
-        return answers.begin(KeyExport.requests(List.of(key.userKey())));
-    }
-
-    /** Waits for the dump of a key, and returns whether the sink has got a value. */
-    boolean write(Key key, CompletableFuture<OwnAnswers.Read> dump) throws IOException {
+    /** Reads a key, and returns whether the sink has got a value. */
+    boolean write(Key key) throws IOException {
+        List<byte[]> names = List.of(key.userKey());
         leftOut.begin(key);
         hasValue = false;
         answers.select(key.database());
         for (int tries = 1; ; tries++) {
             try {
-                export.write(List.of(key.userKey()), answers.finish(dump));
+                export.write(names, answers.askOnce(KeyExport.requests(names)));
                 return hasValue;
             } catch (OwnAnswers.RefusedException e) {
                 if (tries == TRIES_MAX) {
