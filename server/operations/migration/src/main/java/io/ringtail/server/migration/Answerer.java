@@ -1,12 +1,15 @@
 package io.ringtail.server.migration;
 
 import io.ringtail.protocol.client.Reply;
+import io.ringtail.server.command.migrate.Words;
 import io.ringtail.server.remote.RemoteServer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** A server as an export sees it: another process, or the node that a follower has asked. Confined to one thread. */
+/** A server as a migration sees it: another process, or the node that a follower has asked. Confined to one thread. */
 public interface Answerer {
 
     /** One reply for each request, in their order. Errors are among them. */
@@ -17,6 +20,45 @@ public interface Answerer {
 
     /** What to throw for an error reply. */
     IOException refusal(String command, Reply.Failure failure);
+
+    /** As {@link #askAll} for one request, but every error reply is thrown. */
+    default Reply call(Object... words) throws IOException {
+        Reply reply = ask(words);
+        if (reply instanceof Reply.Failure failure) {
+            throw refusal(words[0].toString(), failure);
+        }
+        return reply;
+    }
+
+    default Reply ask(Object... words) throws IOException {
+        return askAll(List.of(RemoteServer.request(words))).getFirst();
+    }
+
+    /**
+     * Runs requests that may run twice and in any order, such as reads, and repeats those that meet a passing error. An
+     * error that does not pass in time is thrown. Lasting errors are among the replies.
+     */
+    default List<Reply> askAll(List<List<byte[]>> requests) throws IOException {
+        List<Reply> replies = new ArrayList<>(Collections.nCopies(requests.size(), new Reply.Nil()));
+        int[] open = IntStream.range(0, requests.size()).toArray();
+        Backoff backoff = new Backoff(patienceMillis());
+        while (true) {
+            List<Reply> answered =
+                    exchange(IntStream.of(open).mapToObj(requests::get).toList());
+            for (int i = 0; i < open.length; i++) {
+                replies.set(open[i], answered.get(i));
+            }
+            open = IntStream.of(open)
+                    .filter(index -> ReplyVerdict.of(replies.get(index)).mayPass())
+                    .toArray();
+            if (open.length == 0) {
+                return replies;
+            }
+            if (!backoff.pause()) {
+                throw refusal(Words.upperCase(requests.get(open[0]), 0), (Reply.Failure) replies.get(open[0]));
+            }
+        }
+    }
 
     static Answerer of(RemoteServer server) {
         return new Answerer() {

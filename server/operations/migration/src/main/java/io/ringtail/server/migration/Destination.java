@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ final class Destination {
     private record Sent(List<byte[]> request, long database, long bytes, boolean selects) {}
 
     private final RemoteServer server;
+    private final Answerer answerer;
     private final Progress progress;
     private final Deque<Sent> unanswered = new ArrayDeque<>();
 
@@ -66,17 +68,18 @@ final class Destination {
 
     Destination(RemoteServer server, Progress progress) throws IOException {
         this.server = server;
+        answerer = Answerer.of(server);
         this.progress = progress;
         leftOut = new LeftOutKeys(progress);
         spoiled = new LeftOutKeys(progress);
-        while (select(server, hadKeys.size())) {
-            hadKeys.add(Retries.call(server, "RANDOMKEY") instanceof Reply.Bulk);
+        while (select(answerer, hadKeys.size())) {
+            hadKeys.add(answerer.call("RANDOMKEY") instanceof Reply.Bulk);
         }
     }
 
     /** Returns false if the server has no such database. */
-    static boolean select(RemoteServer server, int database) throws IOException {
-        Reply reply = Retries.ask(server, request("SELECT", database));
+    static boolean select(Answerer server, int database) throws IOException {
+        Reply reply = server.ask("SELECT", database);
         boolean isBeyond = database > 0 && ReplyVerdict.of(reply) == ReplyVerdict.REJECTED;
         return !isBeyond && database < Key.MAX_DATABASES && Replies.text(reply).equals("OK");
     }
@@ -246,10 +249,8 @@ final class Destination {
     /** No request is under way. */
     private void deleteSpoiled() throws IOException {
         List<KeyName> names = spoiled.names().stream().filter(name -> !name.isTooLong()).toList();
-        for (int from = 0; from < names.size(); from += DELETIONS_MAX) {
-            Map<Long, List<KeyName>> byDatabase = names.subList(from, Math.min(names.size(), from + DELETIONS_MAX))
-                    .stream()
-                    .collect(Collectors.groupingBy(KeyName::database));
+        for (List<KeyName> some : names.stream().gather(Gatherers.windowFixed(DELETIONS_MAX)).toList()) {
+            Map<Long, List<KeyName>> byDatabase = some.stream().collect(Collectors.groupingBy(KeyName::database));
             for (List<KeyName> batch : byDatabase.values()) {
                 List<Long> expiries = askEach("PEXPIRETIME", batch);
                 for (int i = 0; i < batch.size(); i++) {
@@ -267,7 +268,7 @@ final class Destination {
     private List<Long> askEach(String command, List<KeyName> names) throws IOException {
         select(names.getFirst().database());
         List<Long> numbers = new ArrayList<>();
-        for (Reply reply : Retries.askAll(server, names.stream().map(name -> request(command, name.bytes())).toList())) {
+        for (Reply reply : answerer.askAll(names.stream().map(name -> request(command, name.bytes())).toList())) {
             if (reply instanceof Reply.Failure failure) {
                 throw new IOException("the import cannot delete " + names.get(numbers.size()) + ", which is left out: "
                         + command + " was answered " + failure.text());
@@ -316,17 +317,17 @@ final class Destination {
         deleteSpoiled();
     }
 
-    /** Runs requests behind all that was sent, with {@link Retries}. */
+    /** Runs requests behind all that was sent, with {@link Answerer#askAll}. */
     List<Reply> ask(long database, List<List<byte[]>> requests) throws IOException {
         drain();
         select(database);
-        return Retries.askAll(server, requests);
+        return answerer.askAll(requests);
     }
 
     private void select(long database) throws IOException {
         if (database != selected) {
             requireDatabase(database);
-            Reply ignored = Retries.call(server, "SELECT", database);
+            Reply ignored = answerer.call("SELECT", database);
             selected = database;
         }
     }
@@ -334,6 +335,6 @@ final class Destination {
     /** The same for a request that concerns no database. */
     Reply askServer(List<byte[]> request) throws IOException {
         drain();
-        return Retries.ask(server, request);
+        return answerer.ask(request.toArray());
     }
 }

@@ -1,6 +1,5 @@
 package io.ringtail.server.migration;
 
-import static io.ringtail.server.remote.RemoteServer.request;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -26,12 +25,12 @@ import java.util.Set;
 public final class Export {
     private static final int PAGE_KEYS = 1000;
 
-    private final RemoteServer server;
+    private final Answerer server;
     private final Progress progress;
     private final Set<String> typesOfModules = new HashSet<>();
     private int database;
 
-    private Export(RemoteServer server, Progress progress) {
+    private Export(Answerer server, Progress progress) {
         this.server = server;
         this.progress = progress;
     }
@@ -49,7 +48,12 @@ public final class Export {
         Path temporary = Files.createTempFile(directory, "export-", ".tmp");
         temporary.toFile().deleteOnExit();
         try (FileChannel channel = FileChannel.open(temporary, READ, WRITE)) {
-            new Export(server, progress).writeAll(channel, target, directory);
+            Export export = new Export(Answerer.of(server), progress);
+            if (export.listsOwnSlotsOnly()) {
+                throw new IOException(server.endpoint() + " lists only the keys of its own slots: use the node's port,"
+                        + " not its cluster-client-port");
+            }
+            export.writeAll(channel, target, directory);
             channel.force(true);
             Files.move(temporary, file, ATOMIC_MOVE);
         } catch (CommandException e) {
@@ -60,23 +64,19 @@ public final class Export {
     }
 
     private void writeAll(FileChannel file, ExportTarget target, Path directory) throws IOException {
-        if (listsOwnSlotsOnly()) {
-            throw new IOException(server.endpoint() + " lists only the keys of its own slots: use the node's port,"
-                    + " not its cluster-client-port");
-        }
-        RdbOutput out = new RdbOutput(file, Replies.bytes(Retries.call(server, "FUNCTION", "DUMP")));
-        KeyExport keys = new KeyExport(Answerer.of(server), target, directory, out, new Told());
+        RdbOutput out = new RdbOutput(file, Replies.bytes(server.call("FUNCTION", "DUMP")));
+        KeyExport keys = new KeyExport(server, target, directory, out, new Told());
         for (; Destination.select(server, database); database++) {
             out.select(database);
             String cursor = "0";
             do {
-                Reply page = Retries.call(server, "SCAN", cursor, "COUNT", PAGE_KEYS);
+                Reply page = server.call("SCAN", cursor, "COUNT", PAGE_KEYS);
                 cursor = Replies.text(Replies.element(page, 0));
                 List<byte[]> names = new ArrayList<>();
                 for (Reply name : Replies.list(Replies.element(page, 1))) {
                     names.add(Replies.bytes(name));
                 }
-                keys.write(names, keys.server().exchange(KeyExport.requests(names)));
+                keys.write(names, server.exchange(KeyExport.requests(names)));
                 progress.keys = out.keyCount();
                 progress.maybeTell(() -> "database " + database);
             } while (!cursor.equals("0"));
@@ -93,11 +93,11 @@ public final class Export {
 
     /** Version 0.2.0 also calls its plain port a cluster's, if the node has no cluster-client-port. */
     private boolean listsOwnSlotsOnly() throws IOException {
-        List<String> info = Replies.text(Retries.call(server, "INFO", "server")).lines().toList();
+        List<String> info = Replies.text(server.call("INFO", "server")).lines().toList();
         if (!info.contains("redis_mode:cluster")) {
             return false;
         }
-        Reply answer = Retries.ask(server, request("CONFIG", "GET", "port", "tls-port", "cluster-client-port"));
+        Reply answer = server.ask("CONFIG", "GET", "port", "tls-port", "cluster-client-port");
         List<Reply> settings = answer instanceof Reply.Array array ? array.elements() : List.of();
         for (int i = 0; i + 1 < settings.size(); i += 2) {
             String value = Replies.text(settings.get(i + 1));

@@ -28,8 +28,8 @@ record IndexImport(Destination destination, Progress progress) {
     private static final Pattern DONE_ALREADY = Pattern.compile("Duplicate field.*|Alias does not exist");
 
     /** The indexes of the selected database. A server without search has none. */
-    static List<byte[]> names(RemoteServer server, Progress progress) throws IOException {
-        Reply reply = Retries.ask(server, request("FT._LIST"));
+    static List<byte[]> names(Answerer server, Progress progress) throws IOException {
+        Reply reply = server.ask("FT._LIST");
         if (reply instanceof Reply.Failure failure) {
             if (!failure.text().startsWith("ERR unknown command")) {
                 progress.leaveOutAnyIndexes("FT._LIST was answered " + failure.text());
@@ -48,19 +48,20 @@ record IndexImport(Destination destination, Progress progress) {
     }
 
     void copyAll(Endpoint source) throws IOException {
-        try (RemoteServer server = RemoteServer.connect(source)) {
+        try (RemoteServer connection = RemoteServer.connect(source)) {
+            Answerer server = Answerer.of(connection);
             copyDatabase(server, 0);
             // Redis has indexes only in database 0.
-            boolean isRingtail = Replies.text(server.call("INFO", "server")).contains("ringtail_version:");
+            boolean isRingtail = Replies.text(connection.call("INFO", "server")).contains("ringtail_version:");
             for (int database = 1; isRingtail && Destination.select(server, database); database++) {
                 copyDatabase(server, database);
             }
         }
     }
 
-    private void copyDatabase(RemoteServer server, int database) throws IOException {
+    private void copyDatabase(Answerer server, int database) throws IOException {
         for (byte[] name : names(server, progress)) {
-            Reply info = Retries.ask(server, request("FT.INFO", name));
+            Reply info = server.ask("FT.INFO", name);
             List<byte[]> create;
             try {
                 create = IndexDescription.toCreate(name, info);
@@ -75,8 +76,8 @@ record IndexImport(Destination destination, Progress progress) {
         }
     }
 
-    private void copyAliases(RemoteServer server, int database, byte[] name) throws IOException {
-        if (!(Retries.ask(server, request("FT.ALIASLIST", name)) instanceof Reply.Array aliases)) {
+    private void copyAliases(Answerer server, int database, byte[] name) throws IOException {
+        if (!(server.ask("FT.ALIASLIST", name) instanceof Reply.Array aliases)) {
             progress.leaveOutAnyAliases();
             return;
         }

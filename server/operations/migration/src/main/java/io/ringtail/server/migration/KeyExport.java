@@ -141,8 +141,8 @@ public record KeyExport(Answerer server, ExportTarget target, Path directory, Si
     }
 
     private void writeAlone(byte[] key) throws IOException {
-        long endMillis = Replies.number(Retries.call(server, "PEXPIRETIME", key));
-        String type = Replies.text(Retries.call(server, "TYPE", key));
+        long endMillis = Replies.number(server.call("PEXPIRETIME", key));
+        String type = Replies.text(server.call("TYPE", key));
         try (PagedValue value = new PagedValue(this, key, endMillis)) {
             if (endMillis == -2 || value.write(type)) {
                 return;

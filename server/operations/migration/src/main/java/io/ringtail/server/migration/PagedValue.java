@@ -75,8 +75,7 @@ final class PagedValue implements Closeable {
         StreamPages pages = new StreamPages();
         byte[] cursor = {};
         do {
-            List<Reply> replies = Retries.askAll(server, List.of(request("RT.STREAMPAGE", key, cursor)));
-            if (!(replies.getFirst() instanceof Reply.Array page)) {
+            if (!(server.ask("RT.STREAMPAGE", key, cursor) instanceof Reply.Array page)) {
                 return false;
             }
             if (!(export.forTarget(key, Replies.bytes(Replies.element(page, 1))) instanceof byte[] payload)) {
@@ -94,7 +93,7 @@ final class PagedValue implements Closeable {
     private void readList() throws IOException {
         type = TreeDump.LIST;
         for (long from = 0; from == count; from += PAGE_ELEMENTS) {
-            add(Replies.list(Retries.call(server, "LRANGE", key, from, from + PAGE_ELEMENTS - 1)));
+            add(Replies.list(server.call("LRANGE", key, from, from + PAGE_ELEMENTS - 1)));
         }
     }
 
@@ -104,7 +103,7 @@ final class PagedValue implements Closeable {
         elements.truncate(0);
         String cursor = "0";
         do {
-            Reply page = Retries.call(server, command, key, cursor, "COUNT", PAGE_ELEMENTS);
+            Reply page = server.call(command, key, cursor, "COUNT", PAGE_ELEMENTS);
             cursor = Replies.text(Replies.element(page, 0));
             add(Replies.list(Replies.element(page, 1)));
         } while (!cursor.equals("0"));
@@ -117,7 +116,7 @@ final class PagedValue implements Closeable {
         for (int i = 0; writesEnds && i < page.size(); i += step) {
             questions.add(request("HPEXPIRETIME", key, "FIELDS", 1, Replies.bytes(page.get(i))));
         }
-        List<Reply> ends = Retries.askAll(server, questions);
+        List<Reply> ends = server.askAll(questions);
         RdbWriter out = new RdbWriter(0);
         for (int i = 0; i + step <= page.size(); i += step) {
             long end = writesEnds ? Replies.number(Replies.element(ends.get(i / step), 0)) : -1;

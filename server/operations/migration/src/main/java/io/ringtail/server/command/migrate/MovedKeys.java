@@ -3,16 +3,13 @@ package io.ringtail.server.command.migrate;
 import static io.ringtail.server.remote.RemoteServer.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.netty.buffer.Unpooled;
-import io.ringtail.protocol.ProtocolException;
 import io.ringtail.protocol.Request;
 import io.ringtail.protocol.client.Reply;
-import io.ringtail.protocol.client.ReplyDecoder;
-import io.ringtail.protocol.client.ReplyLimits;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.dump.BackLength;
 import io.ringtail.server.command.dump.OlderPayloads;
 import io.ringtail.server.command.dump.Rebuilding;
+import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.remote.Endpoint;
 import io.ringtail.server.remote.RemoteServer;
 import io.ringtail.server.remote.Replies;
@@ -22,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +82,7 @@ final class MovedKeys implements Parts {
             }
         } catch (CommandException e) {
             giveUp(String.valueOf(e.getMessage()));
-        } catch (IOException | ProtocolException | RuntimeException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             giveUp("ERR a key cannot be moved: " + e);
         }
         if (!keys.isEmpty()) {
@@ -116,10 +112,8 @@ final class MovedKeys implements Parts {
         return Request.of(request(words).toArray(byte[][]::new));
     }
 
-    private static Value value(byte[] encoded) throws IOException, ProtocolException {
-        ReplyDecoder decoder = new ReplyDecoder(ReplyLimits.DEFAULT);
-        decoder.feed(Unpooled.wrappedBuffer(encoded));
-        Reply all = Objects.requireNonNull(decoder.next());
+    private static Value value(byte[] encoded) throws IOException {
+        Reply all = OwnCommands.decode(encoded);
         for (Reply each : all instanceof Reply.Array array ? array.elements() : List.of(all)) {
             if (each instanceof Reply.Failure failure) {
                 throw new CommandException(failure.text());
