@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * @param settings see {@link KeptSettings}
  * @param rangeElements in one range of a {@link Shadow}, at most
  * @param stepRanges that one read compares, at most
- * @param stepBytes of a string that are sent at once, at most; 1 KiB or more
+ * @param stepBytes of a string that are sent at once, at most; a multiple of 1 KiB
  */
 public record FollowerSetup(
         ThreadHost threads, Path directory, SmallFile settings, int rangeElements, int stepRanges, int stepBytes) {

@@ -2,7 +2,6 @@ package io.ringtail.server.psync;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.record.Key;
-import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.changes.KeyState;
 import io.ringtail.server.changes.NameMessages;
 import io.ringtail.server.loop.ThreadHost;
@@ -46,9 +45,6 @@ final class LargeKeys {
 
     /** Whole keys have the thread for so long between two batches of small keys. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-    /** The key of a {@link WholePass} has been deleted, or has been sent as a small key. */
-    private static final class OvertakenException extends IOException {}
 
     private final class Busy {
         final Key key;
@@ -245,43 +241,21 @@ final class LargeKeys {
 
         void run() throws IOException {
             OwnAnswers answers = tools.answers().withWaiter(this);
+            answers.select(busy.key.database());
             BlockHashes former = shadows.blocksOf(busy.key);
             shadows.forget(busy.key);
             commands.select(busy.key.database());
             boolean goesInBlocks = busy.type.equals("string") && !tools.target().isRingtail();
             try {
-                if (!(goesInBlocks && sendString(answers, former))
+                if (!(goesInBlocks && new StringPass(tools, answers, busy.key).run(former, commands, this::giveWay))
                         && !new StateExport(tools, answers, commands).write(busy.key)) {
                     commands.command("UNLINK", busy.key.userKey());
                 }
-            } catch (OvertakenException e) {
-                if (goesInBlocks) {
-                    commands.command("UNLINK", StringBlocks.STAGING_KEY);
-                }
+            } catch (OtherKeys.OvertakenException e) {
+                // The follower has got a later state of the key.
             }
             busy.addCost(answers.readNanos());
             busy.endPass();
-        }
-
-        /** Returns false if the key has to be read in another way. */
-        private boolean sendString(OwnAnswers answers, BlockHashes former) throws IOException {
-            Key key = busy.key;
-            answers.select(key.database());
-            int stepBytes = tools.setup().stepBytes();
-            List<Reply> replies = new StringRead(answers, key.userKey(), stepBytes).run();
-            if (!(replies.getFirst() instanceof Reply.Int(long endMillis))
-                    || !(replies.getLast() instanceof Reply.Bulk(byte[] value))
-                    || value.length == 0) {
-                return false;
-            }
-            StringBlocks blocks = new StringBlocks(key, value, former, stepBytes);
-            blocks.send(key, endMillis, commands, this::giveWay);
-            tools.leftOut().begin(key);
-            // The shadows of many shorter strings would displace those of collections.
-            if (value.length > stepBytes / 4) {
-                shadows.keepBlocks(key, blocks.shadow);
-            }
-            return true;
         }
 
         @Override
@@ -305,7 +279,7 @@ final class LargeKeys {
             commands.select(busy.key.database());
             tools.leftOut().select(busy.key.database());
             if (!wholeKeys.contains(busy)) {
-                throw new OvertakenException();
+                throw new OtherKeys.OvertakenException();
             }
         }
     }

@@ -6,4 +6,7 @@ import java.io.IOException;
 interface OtherKeys {
     /** Sends the next batch of small keys, and takes some steps of large collections. */
     void send() throws IOException;
+
+    /** The large key was among them: it has been deleted, or has been sent as a small key. */
+    final class OvertakenException extends IOException {}
 }

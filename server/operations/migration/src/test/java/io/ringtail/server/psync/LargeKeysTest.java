@@ -136,7 +136,7 @@ class LargeKeysTest {
     private String takeSent() {
         String words = sent.toString(ISO_8859_1)
                 .replaceAll("[*$]\\d+\r\n", "")
-                .replace(StringBlocks.STAGING_KEY, "staging")
+                .replaceAll("ringtail-staging-\\S+", "staging")
                 .replace("\r\n", " ");
         sent.reset();
         return Pattern.compile("v++|w++")
@@ -250,6 +250,27 @@ class LargeKeysTest {
         assertThat(takeSent()).isEqualTo("MULTI SETRANGE staging 0 v4096 UNLINK a RENAME staging a PERSIST a EXEC");
         assertThat(isCovered()).isTrue();
         assertThat(wholeReadCount).isZero();
+    }
+
+    @Test
+    void aStringDoesNotBuildOnTheStagingKeyOfAnEarlierOne() throws IOException {
+        sendString(() -> {});
+        value = "w".repeat(value.length());
+        sendString(() -> {});
+        assertThat(sent.toString(ISO_8859_1)
+                        .lines()
+                        .filter(word -> word.startsWith("ringtail-staging-"))
+                        .distinct())
+                .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, STEP_BYTES - 1, STEP_BYTES})
+    void aStringThatShrinksAfterSomePagesKeepsNothingOfThem(int size) throws IOException {
+        Queue<String> values = new ArrayDeque<>(List.of(value, value, "w".repeat(size)));
+        afterPage = () -> value = values.remove();
+        sendString(() -> {});
+        assertThat(takeSent()).startsWith("SELECT 0 MULTI SETRANGE staging 0 w" + size + " UNLINK a");
     }
 
     @Test
