@@ -14,10 +14,10 @@ import org.apache.lucene.search.SortedNumericSelector;
 import org.apache.lucene.util.BytesRef;
 
 /**
- * Goes once over the first documents of a {@link HeapIndex} that have a field, as one of Lucene's kinds of columns.
- * Those are classes that share no code. Confined to one thread.
+ * Goes once over the first documents of a {@link HeapIndex} that have a field, as a column of bytes. Lucene's other
+ * kinds of columns are classes that share no code, so they are views of this one. Confined to one thread.
  */
-final class HeapColumn {
+final class HeapColumn extends BinaryDocValues {
 
     private final HeapField field;
     private final int documentCount;
@@ -29,15 +29,37 @@ final class HeapColumn {
         this.documentCount = documentCount;
     }
 
-    private boolean moveTo(int target) {
+    @Override
+    public BytesRef binaryValue() {
+        return values().bytes;
+    }
+
+    @Override
+    public int docID() {
+        return doc;
+    }
+
+    @Override
+    public long cost() {
+        return documentCount;
+    }
+
+    @Override
+    public int nextDoc() {
+        return advance(doc + 1);
+    }
+
+    @Override
+    public boolean advanceExact(int target) {
         doc = target;
         numbersRead = 0;
         return field.of(target) != null;
     }
 
-    private int moveOnFrom(int target) {
+    @Override
+    public int advance(int target) {
         for (int next = target; next < documentCount; next++) {
-            if (moveTo(next)) {
+            if (advanceExact(next)) {
                 return doc;
             }
         }
@@ -67,7 +89,7 @@ final class HeapColumn {
 
             @Override
             public boolean advanceExact(int target) {
-                return moveTo(target);
+                return HeapColumn.this.advanceExact(target);
             }
 
             @Override
@@ -82,41 +104,7 @@ final class HeapColumn {
 
             @Override
             public int advance(int target) {
-                return moveOnFrom(target);
-            }
-
-            @Override
-            public long cost() {
-                return documentCount;
-            }
-        };
-    }
-
-    BinaryDocValues asBytes() {
-        return new BinaryDocValues() {
-            @Override
-            public BytesRef binaryValue() {
-                return values().bytes;
-            }
-
-            @Override
-            public boolean advanceExact(int target) {
-                return moveTo(target);
-            }
-
-            @Override
-            public int docID() {
-                return doc;
-            }
-
-            @Override
-            public int nextDoc() {
-                return advance(doc + 1);
-            }
-
-            @Override
-            public int advance(int target) {
-                return moveOnFrom(target);
+                return HeapColumn.this.advance(target);
             }
 
             @Override

@@ -54,7 +54,7 @@ public final class HeapIndex {
     }
 
     /** Has the documents that were added so far. It need not be closed. */
-    public LeafReader reader() {
+    public LeafReader reader() throws IOException {
         return new HeapReader(fields, infos, documentCount);
     }
 

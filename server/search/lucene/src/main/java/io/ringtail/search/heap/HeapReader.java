@@ -1,41 +1,34 @@
 package io.ringtail.search.heap;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.lucene.index.BinaryDocValues;
-import org.apache.lucene.index.ByteVectorValues;
-import org.apache.lucene.index.DocValuesSkipper;
 import org.apache.lucene.index.DocValuesType;
 import org.apache.lucene.index.FieldInfo;
 import org.apache.lucene.index.FieldInfos;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.IndexOptions;
-import org.apache.lucene.index.LeafMetaData;
-import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.ParallelLeafReader;
 import org.apache.lucene.index.PointValues;
-import org.apache.lucene.index.SortedDocValues;
 import org.apache.lucene.index.SortedNumericDocValues;
-import org.apache.lucene.index.SortedSetDocValues;
-import org.apache.lucene.index.StoredFields;
-import org.apache.lucene.index.TermVectors;
 import org.apache.lucene.index.Terms;
-import org.apache.lucene.search.AcceptDocs;
-import org.apache.lucene.search.KnnCollector;
-import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.Version;
 import org.jspecify.annotations.Nullable;
 
-/** The first documents of a {@link HeapIndex}, as a segment. Safe for concurrent use. */
-final class HeapReader extends LeafReader {
+/**
+ * The first documents of a {@link HeapIndex}, as a segment. A {@link ParallelLeafReader} of no readers is Lucene's empty
+ * segment. It answers for all that these documents lack, such as deletions and caches. Safe for concurrent use.
+ */
+final class HeapReader extends ParallelLeafReader {
 
     private final Map<String, HeapField> fields;
     private final FieldInfos infos;
     private final int documentCount;
 
     /** @param fields each is in one of the documents */
-    HeapReader(Map<String, HeapField> fields, FieldInfos infos, int documentCount) {
+    HeapReader(Map<String, HeapField> fields, FieldInfos infos, int documentCount) throws IOException {
         this.fields = fields;
         this.infos = infos;
         this.documentCount = documentCount;
@@ -87,7 +80,7 @@ final class HeapReader extends LeafReader {
 
     @Override
     public @Nullable BinaryDocValues getBinaryDocValues(String name) {
-        return column(name, info -> info.getDocValuesType() == DocValuesType.BINARY, HeapColumn::asBytes);
+        return column(name, info -> info.getDocValuesType() == DocValuesType.BINARY, column -> column);
     }
 
     @Override
@@ -109,72 +102,4 @@ final class HeapReader extends LeafReader {
     public int maxDoc() {
         return documentCount;
     }
-
-    @Override
-    public LeafMetaData getMetaData() {
-        return new LeafMetaData(Version.LATEST.major, Version.LATEST, null, false);
-    }
-
-    // ---- what these documents do not have
-
-    @Override
-    public @Nullable Bits getLiveDocs() {
-        return null;
-    }
-
-    @Override
-    public @Nullable CacheHelper getCoreCacheHelper() {
-        return null;
-    }
-
-    @Override
-    public @Nullable CacheHelper getReaderCacheHelper() {
-        return null;
-    }
-
-    @Override
-    public @Nullable SortedDocValues getSortedDocValues(String name) {
-        return null;
-    }
-
-    @Override
-    public @Nullable SortedSetDocValues getSortedSetDocValues(String name) {
-        return null;
-    }
-
-    @Override
-    public @Nullable DocValuesSkipper getDocValuesSkipper(String name) {
-        return null;
-    }
-
-    @Override
-    public @Nullable ByteVectorValues getByteVectorValues(String name) {
-        return null;
-    }
-
-    @Override
-    public TermVectors termVectors() {
-        return TermVectors.EMPTY;
-    }
-
-    @Override
-    public StoredFields storedFields() {
-        throw new UnsupportedOperationException("documents store no contents");
-    }
-
-    @Override
-    public void searchNearestVectors(String name, float[] target, KnnCollector nearest, AcceptDocs accepted) {
-        throw new UnsupportedOperationException("there is no graph");
-    }
-
-    @Override
-    public void searchNearestVectors(String name, byte[] target, KnnCollector nearest, AcceptDocs accepted) {
-        throw new UnsupportedOperationException("there is no graph");
-    }
-
-    @Override
-    public void checkIntegrity() {}
-
-    @Override
-    protected void doClose() {}
 }

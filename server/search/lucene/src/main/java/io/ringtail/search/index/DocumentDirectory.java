@@ -4,7 +4,6 @@ import io.ringtail.search.document.DocumentLayout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
@@ -57,14 +56,6 @@ final class DocumentDirectory {
 
     boolean hasChanges() {
         return changes.size() > 0;
-    }
-
-    /** The ids whose documents were added since the last refresh. */
-    List<byte[]> changedIds() {
-        return IntStream.range(0, changes.size())
-                .filter(change -> changes.entry(change) != null)
-                .mapToObj(changes::id)
-                .toList();
     }
 
     long changeBytes() {

@@ -27,14 +27,13 @@ public final class IndexingFailures {
 
     private final Map<Integer, Long> countsBySlot = new TreeMap<>();
     private final SequencedSet<Long> recentWrites = new LinkedHashSet<>();
-    private long total;
     private @Nullable Latest latest;
 
     /** @param stored what {@link #encode} has returned */
     IndexingFailures(String stored) {
         ByteBuffer entries = ByteBuffer.wrap(HexFormat.of().parseHex(stored));
         while (entries.hasRemaining()) {
-            add(entries.getShort(), entries.getLong());
+            countsBySlot.put((int) entries.getShort(), entries.getLong());
         }
     }
 
@@ -46,19 +45,17 @@ public final class IndexingFailures {
         if (recentWrites.size() > RECENT_WRITES_MAX) {
             recentWrites.removeFirst();
         }
-        add(DocumentId.slot(id), 1);
+        countsBySlot.merge(DocumentId.slot(id), 1L, Long::sum);
         byte[] key = DocumentId.key(id);
         latest = new Latest(reason, Arrays.copyOf(key, Math.min(key.length, KEY_BYTES_MAX)));
     }
 
     /** @param slots null for all */
     public synchronized long countIn(@Nullable BitSet slots) {
-        return slots == null
-                ? total
-                : countsBySlot.entrySet().stream()
-                        .filter(entry -> slots.get(entry.getKey()))
-                        .mapToLong(Map.Entry::getValue)
-                        .sum();
+        return countsBySlot.entrySet().stream()
+                .filter(entry -> slots == null || slots.get(entry.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     public synchronized @Nullable Latest latest() {
@@ -70,10 +67,5 @@ public final class IndexingFailures {
         countsBySlot.forEach(
                 (slot, count) -> entries.putShort(slot.shortValue()).putLong(count));
         return HexFormat.of().formatHex(entries.array());
-    }
-
-    private void add(int slot, long count) {
-        countsBySlot.merge(slot, count, Long::sum);
-        total += count;
     }
 }

@@ -149,14 +149,10 @@ public final class LocalIndex implements Closeable {
         return wasOutdated;
     }
 
-    /** Deletes the documents of all other slots. Cheap if there are none. */
+    /** Refreshes, and deletes the documents of all other slots. Cheap if there are none. */
     public void retainSlots(BitSet retained) throws IOException {
+        refresh();
         asIndexer(() -> {
-            for (byte[] id : documents.changedIds()) {
-                if (!retained.get(DocumentId.slot(id))) {
-                    delete(id);
-                }
-            }
             int from = retained.nextClearBit(0);
             while (from < DocumentId.SLOT_COUNT) {
                 int next = retained.nextSetBit(from);

@@ -7,7 +7,6 @@ import io.ringtail.search.document.UnfitValueException;
 import io.ringtail.search.heap.HeapIndex;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,16 +37,12 @@ final class RecentDocuments {
 
     private final DocumentMapper mapper;
     private final IndexReader refreshed;
+
+    /** As they were last shown: those of the refresh, and then the added documents. */
     private final List<LeafReader> segments;
 
     /** In the order of their writes, which decides between equal distances. */
     private final HeapIndex added = new HeapIndex();
-
-    /** The number of each id's latest document among the added ones. */
-    private final Map<BytesRef, Integer> shown = new HashMap<>();
-
-    /** The added documents that are deleted or replaced, in increasing order. */
-    private int[] outdated = {};
 
     /** An empty content is a deletion. */
     private final Map<BytesRef, Optional<Content>> unshown = new LinkedHashMap<>();
@@ -57,11 +52,12 @@ final class RecentDocuments {
     private long unshownBytes;
 
     /** @param refreshed the owner keeps a reference to it, or to a reader that was made here */
-    RecentDocuments(DocumentMapper mapper, IndexReader refreshed) {
+    RecentDocuments(DocumentMapper mapper, IndexReader refreshed) throws IOException {
         this.mapper = mapper;
         this.refreshed = refreshed;
         segments = new ArrayList<>(
                 refreshed.leaves().stream().map(LeafReaderContext::reader).toList());
+        segments.add(added.reader());
     }
 
     /** @param content one that has become a document, or null if the document is deleted */
@@ -101,35 +97,30 @@ final class RecentDocuments {
     IndexReader show() throws IOException {
         for (Map.Entry<BytesRef, Optional<Content>> change : unshown.entrySet()) {
             BytesRef id = change.getKey();
-            if (shown.remove(id) instanceof Integer earlier) {
-                outdated = WithoutDocuments.with(outdated, earlier);
-            } else {
-                hide(new Term(DocumentLayout.ID, id));
-            }
+            hide(new Term(DocumentLayout.ID, id));
             if (change.getValue().isPresent()) {
-                shown.put(id, add(id.bytes, change.getValue().get()));
+                add(id.bytes, change.getValue().get());
             }
         }
         unshown.clear();
         unshownBytes = 0;
-        List<IndexReader> parts = new ArrayList<>(segments);
-        if (!shown.isEmpty()) {
-            parts.add(new WithoutDocuments(added.reader(), outdated, null));
-        }
+        int[] outdated = WithoutDocuments.of(segments.removeLast()).hidden();
+        segments.add(new WithoutDocuments(added.reader(), outdated, null));
+        List<LeafReader> parts = segments.getLast().numDocs() > 0 ? segments : segments.subList(0, segments.size() - 1);
         return new Overlay(parts.toArray(IndexReader[]::new), refreshed);
     }
 
-    private int add(byte[] id, Content content) throws IOException {
+    private void add(byte[] id, Content content) throws IOException {
         try {
             // The writer has used up the token streams of the fields that it got.
-            return added.add(Objects.requireNonNull(mapper.map(id, content, mapper.fingerprint(content))));
+            added.add(Objects.requireNonNull(mapper.map(id, content, mapper.fingerprint(content))));
         } catch (UnfitValueException e) {
             throw new IllegalStateException("a content has become a document only once", e);
         }
     }
 
     private void hide(Term id) throws IOException {
-        for (int index = 0; index < segments.size(); index++) {
+        for (int index = segments.size() - 1; index >= 0; index--) {
             LeafReader segment = segments.get(index);
             PostingsEnum documents = segment.postings(id, PostingsEnum.NONE);
             if (documents != null && SlotDocuments.nextLive(documents, segment.getLiveDocs())) {

@@ -35,20 +35,15 @@ final class WithoutDocuments extends FilterLeafReader implements Bits {
 
     /** The same segment without one more of its live documents. */
     WithoutDocuments hiding(int doc) {
-        return new WithoutDocuments(in, with(hidden, doc), inSlots);
+        int place = ~Arrays.binarySearch(hidden, doc);
+        int[] more = Arrays.copyOf(hidden, hidden.length + 1);
+        System.arraycopy(hidden, place, more, place + 1, hidden.length - place);
+        more[place] = doc;
+        return new WithoutDocuments(in, more, inSlots);
     }
 
     WithoutDocuments within(@Nullable FixedBitSet documents) {
         return new WithoutDocuments(in, hidden, documents);
-    }
-
-    /** A copy of documents in increasing order, with one that they lack. */
-    static int[] with(int[] docs, int doc) {
-        int place = ~Arrays.binarySearch(docs, doc);
-        int[] more = Arrays.copyOf(docs, docs.length + 1);
-        System.arraycopy(docs, place, more, place + 1, docs.length - place);
-        more[place] = doc;
-        return more;
     }
 
     /** Nobody changes the array. */
