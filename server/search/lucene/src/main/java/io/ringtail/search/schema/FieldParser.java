@@ -7,8 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /** Parses the fields behind the word SCHEMA. The options of a field may come in any order. Pure. */
@@ -25,12 +24,12 @@ final class FieldParser {
 
     private FieldParser() {}
 
-    /** Takes all words that are left. */
-    static List<SchemaField> parse(ClauseWords words, boolean isOnJson) {
+    /** Takes all words that are left, and returns the fields by their names. */
+    static SequencedMap<String, SchemaField> parse(ClauseWords words, boolean isOnJson) {
         if (!words.hasNext()) {
             throw new SearchException("Fields arguments are missing");
         }
-        Map<String, SchemaField> fields = new LinkedHashMap<>();
+        SequencedMap<String, SchemaField> fields = new LinkedHashMap<>();
         while (words.hasNext()) {
             if (fields.size() == FIELDS_MAX) {
                 throw new SearchException("Schema is limited to " + FIELDS_MAX + " fields");
@@ -40,7 +39,7 @@ final class FieldParser {
                 throw new SearchException("Duplicate field in schema - " + field.name());
             }
         }
-        return List.copyOf(fields.values());
+        return Collections.unmodifiableSequencedMap(fields);
     }
 
     private static SchemaField field(ClauseWords words, int index, boolean isOnJson) {

@@ -7,11 +7,10 @@ import io.ringtail.search.text.Language;
 import io.ringtail.search.text.StopWords;
 import io.ringtail.search.text.Synonyms;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,35 +19,21 @@ import org.jspecify.annotations.Nullable;
  * What FT.CREATE has said, with the fields that FT.ALTER has added. The words of the command are its stored form.
  *
  * <p>Immutable. Loads no class of Lucene.
+ *
+ * @param words {@link #parse} turns them into the same definition. They are stored, so later versions must read them
+ * @param indexed what the indexer has to read of a key. The syntax of JSON paths is not checked here
+ * @param synonyms change queries, and no document
  */
-public final class IndexDefinition {
+public record IndexDefinition(
+        String name,
+        List<byte[]> words,
+        IndexSettings settings,
+        List<SchemaField> fields,
+        List<SchemaField> textFields,
+        Map<String, SchemaField> fieldsByName,
+        Selection indexed,
+        Synonyms synonyms) {
     private static final int BYTES_MAX = 256 << 10;
-
-    private final String name;
-    private final List<byte[]> words;
-    private final IndexSettings settings;
-    private final BitSet skipWords;
-    private final List<SchemaField> fields;
-    private final List<SchemaField> textFields;
-    private final Map<String, SchemaField> fieldsByName = new HashMap<>();
-    private final Selection indexed;
-    private final Synonyms synonyms;
-
-    private IndexDefinition(String name, List<byte[]> words, Synonyms synonyms) {
-        this.synonyms = synonyms;
-        this.name = name;
-        this.words = words;
-        ClauseWords rest = new ClauseWords(words);
-        SettingsParser parser = new SettingsParser(rest);
-        settings = parser.parse();
-        skipWords = parser.skipWords();
-        fields = FieldParser.parse(rest, settings.isOnJson());
-        fields.forEach(field -> fieldsByName.put(field.name(), field));
-        textFields = fields.stream()
-                .filter(field -> field.type() instanceof SchemaField.Text)
-                .toList();
-        indexed = Selection.of(settings.isOnJson(), indexedIdentifiers());
-    }
 
     /**
      * Throws a SearchException if the words are malformed.
@@ -59,7 +44,16 @@ public final class IndexDefinition {
         if (words.stream().mapToLong(word -> word.length + 1L).sum() > BYTES_MAX) {
             throw new SearchException("The definition of an index may have at most " + BYTES_MAX + " bytes");
         }
-        return new IndexDefinition(name, List.copyOf(words), new Synonyms(List.of()));
+        ClauseWords rest = new ClauseWords(words);
+        IndexSettings settings = new SettingsParser(rest).parse();
+        Map<String, SchemaField> byName = FieldParser.parse(rest, settings.isOnJson());
+        List<SchemaField> fields = List.copyOf(byName.values());
+        List<SchemaField> texts = fields.stream()
+                .filter(field -> field.type() instanceof SchemaField.Text)
+                .toList();
+        Selection indexed = Selection.of(settings.isOnJson(), indexedIdentifiers(settings, byName));
+        return new IndexDefinition(
+                name, List.copyOf(words), settings, fields, texts, byName, indexed, new Synonyms(List.of()));
     }
 
     /**
@@ -80,11 +74,11 @@ public final class IndexDefinition {
             throw new SearchException("Unknown action passed to ALTER SCHEMA");
         }
         List<byte[]> added = rest.rest();
-        List<SchemaField> addedFields = FieldParser.parse(new ClauseWords(added), isOnJson());
+        SequencedMap<String, SchemaField> addedFields = FieldParser.parse(new ClauseWords(added), isOnJson());
 
         IndexDefinition altered = parse(
                 name, Stream.concat(wordsWithoutSkip().stream(), added.stream()).toList());
-        String firstAdded = addedFields.getFirst().identifier();
+        String firstAdded = addedFields.firstEntry().getValue().identifier();
         if (altered.fields.size() != fields.size() + addedFields.size()
                 || !altered.fields.get(fields.size()).identifier().equals(firstAdded)) {
             throw new SearchException("Field `" + firstAdded + "` is named like an option of the field before it");
@@ -92,26 +86,16 @@ public final class IndexDefinition {
         return altered;
     }
 
-    /** Words that {@link #parse} turns into an equal definition. They are stored, so later versions must read them. */
-    public List<byte[]> words() {
-        return words;
-    }
-
     /** The words without SKIPINITIALSCAN. */
     public List<byte[]> wordsWithoutSkip() {
         return IntStream.range(0, words.size())
-                .filter(index -> !skipWords.get(index))
+                .filter(index -> !settings.skipWords().get(index))
                 .mapToObj(words::get)
                 .toList();
     }
 
     public IndexDefinition with(Synonyms others) {
-        return new IndexDefinition(name, words, others);
-    }
-
-    /** They change queries, and no document. */
-    public Synonyms synonyms() {
-        return synonyms;
+        return new IndexDefinition(name, words, settings, fields, textFields, fieldsByName, indexed, others);
     }
 
     /** Whether the words have an option that nodes of protocol 13 cannot parse. */
@@ -119,14 +103,6 @@ public final class IndexDefinition {
         return settings.language() == Language.CHINESE
                 || fields.stream()
                         .anyMatch(field -> field.type() instanceof SchemaField.Vector vector && vector.isVamana());
-    }
-
-    public String name() {
-        return name;
-    }
-
-    public IndexSettings settings() {
-        return settings;
     }
 
     public boolean isOnJson() {
@@ -139,19 +115,11 @@ public final class IndexDefinition {
     }
 
     public boolean skipsInitialScan() {
-        return !skipWords.isEmpty();
+        return !settings.skipWords().isEmpty();
     }
 
     public StopWords stopWords() {
         return Objects.requireNonNullElse(settings.stopWords(), StopWords.DEFAULT);
-    }
-
-    public List<SchemaField> fields() {
-        return fields;
-    }
-
-    public List<SchemaField> textFields() {
-        return textFields;
     }
 
     /** The field that queries know by this name, or null. */
@@ -164,11 +132,14 @@ public final class IndexDefinition {
      * key of this index can have such a value.
      */
     public @Nullable String identifier(String name) {
-        SchemaField field = field(name);
+        return identifier(name, field(name), isOnJson());
+    }
+
+    private static @Nullable String identifier(String name, @Nullable SchemaField field, boolean isOnJson) {
         if (field != null) {
             return field.identifier();
         }
-        return !isOnJson() || name.startsWith(Selection.ROOT_PATH) ? name : null;
+        return !isOnJson || name.startsWith(Selection.ROOT_PATH) ? name : null;
     }
 
     /** The field of the hash or the JSON path that an option names, or null. */
@@ -177,19 +148,16 @@ public final class IndexDefinition {
         return field == null ? null : identifier(field);
     }
 
-    /** What the indexer has to read of a key. The syntax of JSON paths is not checked here. */
-    public Selection indexed() {
-        return indexed;
-    }
-
-    private List<String> indexedIdentifiers() {
-        List<@Nullable String> identifiers = new ArrayList<>();
-        fields.forEach(field -> identifiers.add(field.identifier()));
+    private static List<String> indexedIdentifiers(IndexSettings settings, Map<String, SchemaField> fields) {
+        List<String> names = new ArrayList<>(fields.keySet());
         if (settings.filter() != null) {
-            settings.filter().condition().properties().forEach(property -> identifiers.add(identifier(property)));
+            names.addAll(settings.filter().condition().properties());
         }
-        identifiers.add(identifier(IndexSettings.SpecialField.LANGUAGE_FIELD));
-        identifiers.add(identifier(IndexSettings.SpecialField.SCORE_FIELD));
-        return identifiers.stream().filter(Objects::nonNull).toList();
+        Stream.of(IndexSettings.SpecialField.LANGUAGE_FIELD, IndexSettings.SpecialField.SCORE_FIELD)
+                .flatMap(option -> Stream.ofNullable(settings.specialFields().get(option)))
+                .forEachOrdered(names::add);
+        return names.stream()
+                .flatMap(name -> Stream.ofNullable(identifier(name, fields.get(name), settings.isOnJson())))
+                .toList();
     }
 }

@@ -3,6 +3,7 @@ package io.ringtail.search.schema;
 import io.ringtail.search.expression.KeyCondition;
 import io.ringtail.search.text.Language;
 import io.ringtail.search.text.StopWords;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefixes at least one; the empty prefix stands for all keys
  * @param stopWords null unless STOPWORDS replaces the default list
  * @param idleOptions the options that save memory in Redis. They have no effect, and FT.INFO repeats them
+ * @param skipWords the indexes of the words that said SKIPINITIALSCAN. Nobody changes the set
  */
 public record IndexSettings(
         boolean isOnJson,
@@ -22,7 +24,8 @@ public record IndexSettings(
         double score,
         @Nullable StopWords stopWords,
         Map<SpecialField, String> specialFields,
-        List<String> idleOptions) {
+        List<String> idleOptions,
+        BitSet skipWords) {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Filter(byte[] text, KeyCondition condition) {}
 

@@ -50,12 +50,8 @@ final class SettingsParser {
                 score,
                 stopWords,
                 Map.copyOf(specialFields),
-                List.copyOf(idleOptions));
-    }
-
-    /** The indexes of the words that said SKIPINITIALSCAN. */
-    BitSet skipWords() {
-        return skipWords;
+                List.copyOf(idleOptions),
+                skipWords);
     }
 
     private void readOption(String word) {
