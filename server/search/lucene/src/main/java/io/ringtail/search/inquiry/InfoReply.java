@@ -9,6 +9,7 @@ import io.ringtail.search.schema.SchemaField;
 import io.ringtail.search.text.Language;
 import io.ringtail.search.text.StopWords;
 import io.ringtail.search.vector.VectorOptions;
+import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -34,97 +35,102 @@ record InfoReply(
 
     @Override
     public void write(ReplyWriter reply) {
+        List<InfoMap> fields = definition.fields().stream()
+                .map(field -> describe(field, reply.protocolVersion()))
+                .toList();
         InfoMap info = new InfoMap()
-                .text("index_name", definition.name())
-                .texts("index_options", definition.settings().idleOptions())
-                .nested("index_definition", settings()::write)
-                .nested("attributes", this::writeFields);
+                .put("index_name", definition.name())
+                .put("index_options", definition.settings().idleOptions())
+                .put("index_definition", settings())
+                .put("attributes", fields);
         addSizes(info);
-        info.integer("hash_indexing_failures", statistics.failures())
-                .integer("indexing", indexedShare < 1 ? 1 : 0)
-                .number("percent_indexed", indexedShare)
-                .nested("gc_stats", collections()::write)
-                .nested("cursor_stats", cursorCounts()::write);
+        info.put("hash_indexing_failures", statistics.failures())
+                .put("indexing", indexedShare < 1 ? 1 : 0)
+                .put("percent_indexed", indexedShare)
+                .put("gc_stats", collections())
+                .put("cursor_stats", cursorCounts());
         StopWords stopWords = definition.settings().stopWords();
         if (stopWords != null) {
-            info.list("stopwords_list", stopWords.words());
+            info.put("stopwords_list", stopWords.words());
         }
-        info.integer("segments", statistics.segments())
-                .integer("vectors_outside_graphs", statistics.vectorsOutsideGraphs())
-                .number("total_index_memory_sz_mb", statistics.diskBytes() / MEGABYTE)
-                .number("total_indexing_time", 0)
-                .integer("number_of_uses", 0)
-                .integer("cleaning", 0)
-                .nested("Index Errors", errors()::write)
+        info.put("segments", statistics.segments())
+                .put("vectors_outside_graphs", statistics.vectorsOutsideGraphs())
+                .put("total_index_memory_sz_mb", statistics.diskBytes() / MEGABYTE)
+                .put("total_indexing_time", 0.0)
+                .put("number_of_uses", 0)
+                .put("cleaning", 0)
+                .put("Index Errors", errors())
                 .write(reply);
     }
 
     private InfoMap settings() {
         IndexSettings settings = definition.settings();
         InfoMap map = new InfoMap()
-                .text("key_type", settings.isOnJson() ? "JSON" : "HASH")
-                .list("prefixes", settings.prefixes());
+                .put("key_type", settings.isOnJson() ? "JSON" : "HASH")
+                .put("prefixes", settings.prefixes());
         if (settings.filter() != null) {
-            map.bytes("filter", settings.filter().text());
+            map.put("filter", settings.filter().text());
         }
         if (settings.language() != Language.ENGLISH) {
-            map.text("default_language", settings.language().name().toLowerCase(Locale.ROOT));
+            map.put("default_language", settings.language().name().toLowerCase(Locale.ROOT));
         }
-        map.number("default_score", settings.score());
+        map.put("default_score", settings.score());
         new TreeMap<>(settings.specialFields())
-                .forEach((option, field) -> map.text(option.name().toLowerCase(Locale.ROOT), field));
+                .forEach((option, field) -> map.put(option.name().toLowerCase(Locale.ROOT), field));
         return map;
     }
 
-    private void writeFields(ReplyWriter reply) {
-        reply.arrayHeader(definition.fields().size());
-        for (SchemaField field : definition.fields()) {
-            InfoMap map = new InfoMap()
-                    .text("identifier", field.identifier())
-                    .text("attribute", field.name())
-                    .text("type", field.type().keyword());
-            switch (field.type()) {
-                case SchemaField.Text(double weight) -> map.number("WEIGHT", weight);
-                case SchemaField.Tag(int separator) ->
-                    map.bytes(
-                            "SEPARATOR",
-                            separator == SchemaField.Tag.NO_SEPARATOR ? new byte[0] : new byte[] {(byte) separator});
-                case SchemaField.Vector(VectorOptions options, boolean _) -> addVectorOptions(options, map);
-                case SchemaField.Numeric _, SchemaField.Geo _ -> {}
-            }
-            map.writeWithFlags(reply, field.flags().stream().map(Enum::name).toList());
+    private static InfoMap describe(SchemaField field, int protocolVersion) {
+        InfoMap map = new InfoMap()
+                .put("identifier", field.identifier())
+                .put("attribute", field.name())
+                .put("type", field.type().keyword());
+        switch (field.type()) {
+            case SchemaField.Text(double weight) -> map.put("WEIGHT", weight);
+            case SchemaField.Tag(int separator) ->
+                map.put(
+                        "SEPARATOR",
+                        separator == SchemaField.Tag.NO_SEPARATOR ? new byte[0] : new byte[] {(byte) separator});
+            case SchemaField.Vector(VectorOptions options, boolean _) -> addVectorOptions(options, map);
+            case SchemaField.Numeric _, SchemaField.Geo _ -> {}
         }
+        List<String> flags = field.flags().stream().map(Enum::name).toList();
+        if (protocolVersion == 3) {
+            return map.put("flags", flags);
+        }
+        map.flags.addAll(flags);
+        return map;
     }
 
     private static void addVectorOptions(VectorOptions options, InfoMap map) {
-        map.text("algorithm", options.algorithm().name())
-                .text("data_type", options.type().name())
-                .integer("dim", options.dimensions())
-                .text("distance_metric", options.metric().name());
+        map.put("algorithm", options.algorithm().name())
+                .put("data_type", options.type().name())
+                .put("dim", options.dimensions())
+                .put("distance_metric", options.metric().name());
         if (options.algorithm() == VectorOptions.Algorithm.HNSW) {
-            map.integer("M", options.m())
-                    .integer("ef_construction", options.efConstruction())
-                    .integer("ef_runtime", options.efRuntime())
-                    .number("epsilon", options.epsilon());
+            map.put("M", options.m())
+                    .put("ef_construction", options.efConstruction())
+                    .put("ef_runtime", options.efRuntime())
+                    .put("epsilon", options.epsilon());
         }
     }
 
     private void addSizes(InfoMap info) {
-        info.integer("num_docs", statistics.documents())
-                .integer("max_doc_id", statistics.documents())
-                .integer("num_terms", 0)
-                .integer("num_records", 0)
-                .number("inverted_sz_mb", statistics.diskBytes() / MEGABYTE)
-                .number("vector_index_sz_mb", 0)
-                .integer("total_inverted_index_blocks", 0)
-                .number("offset_vectors_sz_mb", 0)
-                .number("doc_table_size_mb", 0)
-                .number("sortable_values_size_mb", 0)
-                .number("key_table_size_mb", 0)
-                .number("records_per_doc_avg", 0)
-                .number("bytes_per_record_avg", 0)
-                .number("offsets_per_term_avg", 0)
-                .number("offset_bits_per_record_avg", 0);
+        info.put("num_docs", statistics.documents())
+                .put("max_doc_id", statistics.documents())
+                .put("num_terms", 0)
+                .put("num_records", 0)
+                .put("inverted_sz_mb", statistics.diskBytes() / MEGABYTE)
+                .put("vector_index_sz_mb", 0.0)
+                .put("total_inverted_index_blocks", 0)
+                .put("offset_vectors_sz_mb", 0.0)
+                .put("doc_table_size_mb", 0.0)
+                .put("sortable_values_size_mb", 0.0)
+                .put("key_table_size_mb", 0.0)
+                .put("records_per_doc_avg", 0.0)
+                .put("bytes_per_record_avg", 0.0)
+                .put("offsets_per_term_avg", 0.0)
+                .put("offset_bits_per_record_avg", 0.0);
     }
 
     private static InfoMap collections() {
@@ -137,23 +143,23 @@ record InfoReply(
                         "last_run_time_ms",
                         "gc_numeric_trees_missed",
                         "gc_blocks_denied")
-                .forEach(name -> map.number(name, 0));
+                .forEach(name -> map.put(name, 0.0));
         return map;
     }
 
     private InfoMap cursorCounts() {
         return new InfoMap()
-                .integer("global_idle", cursors.ofNode())
-                .integer("global_total", cursors.ofNode())
-                .integer("index_capacity", cursors.max())
-                .integer("index_total", cursors.ofIndex());
+                .put("global_idle", cursors.ofNode())
+                .put("global_total", cursors.ofNode())
+                .put("index_capacity", cursors.max())
+                .put("index_total", cursors.ofIndex());
     }
 
     private InfoMap errors() {
-        InfoMap map = new InfoMap().integer("indexing failures", statistics.failures());
+        InfoMap map = new InfoMap().put("indexing failures", statistics.failures());
         return latestFailure == null
-                ? map.text("last indexing error", NOT_AVAILABLE).text("last indexing error key", NOT_AVAILABLE)
-                : map.text("last indexing error", latestFailure.reason())
-                        .bytes("last indexing error key", latestFailure.key());
+                ? map.put("last indexing error", NOT_AVAILABLE).put("last indexing error key", NOT_AVAILABLE)
+                : map.put("last indexing error", latestFailure.reason())
+                        .put("last indexing error key", latestFailure.key());
     }
 }
