@@ -76,7 +76,7 @@ public final class AggregateResult {
                 RowBudget ofInput = budget;
                 budget = new RowBudget(allowance);
                 var collector = start == null ? stage.collector() : TopRows.Window.ALL;
-                passed = stage.run(passed, collector.apply(budget), budget.meter);
+                passed = stage.run(passed, collector.apply(budget), budget.allowance);
                 ofInput.release();
             }
             if (start != null && stage.collector() instanceof TopRows.Window window) {

@@ -5,6 +5,7 @@ import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
 import java.util.Arrays;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The states of the reducers that count rows or compute with numbers. They skip each value that neither is a number
@@ -12,13 +13,6 @@ import java.util.Arrays;
  */
 final class NumberReducers {
     private NumberReducers() {}
-
-    enum Figure {
-        SUM,
-        MIN,
-        MAX,
-        AVG
-    }
 
     /** COUNT. */
     static final class RowCount implements MergeableState<Datum> {
@@ -48,13 +42,13 @@ final class NumberReducers {
     /** SUM, MIN, MAX and AVG. As in Redis Stack, each is 0 for a group without numbers. */
     static final class NumberSummary implements MergeableState<Datum> {
         private final int column;
-        private final Figure figure;
-        private long count;
-        private double sum;
-        private double min = Double.POSITIVE_INFINITY;
-        private double max = Double.NEGATIVE_INFINITY;
+        private final ToDoubleFunction<NumberSummary> figure;
+        long count;
+        double sum;
+        double min = Double.POSITIVE_INFINITY;
+        double max = Double.NEGATIVE_INFINITY;
 
-        NumberSummary(int column, Figure figure) {
+        NumberSummary(int column, ToDoubleFunction<NumberSummary> figure) {
             this.column = column;
             this.figure = figure;
         }
@@ -89,13 +83,7 @@ final class NumberReducers {
 
         @Override
         public Datum finish() {
-            double result = switch (figure) {
-                case SUM -> sum;
-                case MIN -> min;
-                case MAX -> max;
-                case AVG -> sum / count;
-            };
-            return Datum.of(count == 0 ? 0 : result);
+            return Datum.of(count == 0 ? 0 : figure.applyAsDouble(this));
         }
     }
 

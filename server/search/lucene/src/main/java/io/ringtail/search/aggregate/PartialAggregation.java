@@ -115,7 +115,7 @@ public final class PartialAggregation {
 
     void add(AggregateRow row) {
         matches++;
-        stage.feed(row, state, budget.meter);
+        stage.feed(row, state, budget.allowance);
     }
 
     /** The last call. It returns the count of matches and the state of the stage. Only these bytes stay counted. */

@@ -1,9 +1,9 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.error.Allowance;
 import io.ringtail.search.expression.Datum;
 import io.ringtail.search.expression.Evaluator;
 import io.ringtail.search.expression.ExpressionNode;
-import io.ringtail.search.expression.WorkMeter;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,21 +29,20 @@ record PipelineStage(
                 : new RowBatch((TopRows.Window) collector, batchStart, budget);
     }
 
-    List<AggregateRow> run(List<AggregateRow> input, MergeableState<List<AggregateRow>> state, WorkMeter meter) {
+    List<AggregateRow> run(List<AggregateRow> input, MergeableState<List<AggregateRow>> state, Allowance allowance) {
         long sequence = 0;
         for (AggregateRow row : input) {
             // The input stays in memory until the stage ends. The copy keeps it from holding what APPLY computes.
             Datum[] copy = row.values().clone();
-            feed(new AggregateRow(sequence++, AggregateRow.NO_ID, copy), state, meter);
+            feed(new AggregateRow(sequence++, AggregateRow.NO_ID, copy), state, allowance);
         }
         return state.finish();
     }
 
     /** Runs the steps on a row, and adds the row to the state unless a FILTER drops the row. */
-    void feed(AggregateRow row, MergeableState<List<AggregateRow>> state, WorkMeter meter) {
-        meter.beginRow();
-        meter.spend(row.heapBytes());
-        Evaluator evaluator = new Evaluator(meter);
+    void feed(AggregateRow row, MergeableState<List<AggregateRow>> state, Allowance allowance) {
+        allowance.spend(row.heapBytes());
+        Evaluator evaluator = new Evaluator(allowance);
         for (RowStep step : steps) {
             Datum value = evaluator.evaluate(step.expression(), row.values());
             if (step.column() != RowStep.FILTER) {

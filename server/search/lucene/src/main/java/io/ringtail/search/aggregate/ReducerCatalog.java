@@ -1,5 +1,6 @@
 package io.ringtail.search.aggregate;
 
+import io.ringtail.search.aggregate.NumberReducers.NumberSummary;
 import io.ringtail.search.aggregate.ValueReducers.DistinctValues;
 import io.ringtail.search.argument.ClauseWords;
 import io.ringtail.search.error.SearchException;
@@ -19,14 +20,15 @@ record ReducerCatalog(String function, List<String> arguments, ToIntFunction<Str
     static final int SAMPLE_SIZE_MAX = 1000;
 
     Reducer reducer() {
-        String name = function.toUpperCase(Locale.ROOT);
-        return switch (name) {
+        return switch (function.toUpperCase(Locale.ROOT)) {
             case "COUNT" -> {
                 requireArguments(0, 0);
                 yield _ -> new NumberReducers.RowCount();
             }
-            case "SUM", "MIN", "MAX", "AVG" ->
-                ofColumn((column, _) -> new NumberReducers.NumberSummary(column, NumberReducers.Figure.valueOf(name)));
+            case "SUM" -> ofColumn((column, _) -> new NumberSummary(column, all -> all.sum));
+            case "MIN" -> ofColumn((column, _) -> new NumberSummary(column, all -> all.min));
+            case "MAX" -> ofColumn((column, _) -> new NumberSummary(column, all -> all.max));
+            case "AVG" -> ofColumn((column, _) -> new NumberSummary(column, all -> all.sum / all.count));
             case "STDDEV" -> ofColumn((column, _) -> new NumberReducers.Deviation(column));
             case "QUANTILE" -> quantile();
             case "COUNT_DISTINCT" ->

@@ -3,7 +3,6 @@ package io.ringtail.search.answer;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
-import io.ringtail.search.expression.WorkMeter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +18,9 @@ public final class AnswerReader {
 
     private final ByteBuffer buffer;
     private final Allowance allowance;
-    private final WorkMeter meter;
 
     public AnswerReader(byte[] answer, Allowance allowance) {
         this.allowance = allowance;
-        meter = new WorkMeter(allowance);
         buffer = ByteBuffer.wrap(answer);
     }
 
@@ -141,7 +138,7 @@ public final class AnswerReader {
 
     private ByteBuffer take(int bytes) {
         require(bytes <= buffer.remaining());
-        meter.spend(bytes);
+        allowance.spend(bytes);
         return buffer;
     }
 }

@@ -3,7 +3,6 @@ package io.ringtail.search.answer;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.expression.Datum;
-import io.ringtail.search.expression.WorkMeter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
@@ -33,12 +32,10 @@ public final class AnswerWriter {
     private static final int FIRST_CAPACITY = 2048;
 
     private final Allowance allowance;
-    private final WorkMeter meter;
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
     public AnswerWriter(Allowance allowance) {
         this.allowance = allowance;
-        meter = new WorkMeter(allowance);
     }
 
     public void flag(boolean value) {
@@ -116,7 +113,7 @@ public final class AnswerWriter {
     }
 
     private ByteBuffer room(int bytes) {
-        meter.spend(bytes);
+        allowance.spend(bytes);
         if (bytes > buffer.remaining()) {
             long needed = (long) buffer.position() + bytes;
             if (needed > BYTES_MAX) {

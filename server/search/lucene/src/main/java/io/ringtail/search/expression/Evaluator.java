@@ -1,10 +1,11 @@
 package io.ringtail.search.expression;
 
+import io.ringtail.search.error.Allowance;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Computes expressions over the values of a row. Confined to the thread that runs the request.
+ * Computes expressions over the values of one row. Confined to the thread that runs the request.
  *
  * <p>A missing property makes the whole expression missing, so APPLY sets nothing and FILTER drops the row. The
  * exceptions are {@code exists}, {@code format}, an operand that is never reached, and an {@code ||} whose other
@@ -22,12 +23,12 @@ public final class Evaluator {
     private final WorkMeter meter;
     private final Comparisons comparisons;
 
-    public Evaluator(WorkMeter meter) {
-        this(meter, Comparisons.CONVERTING);
+    public Evaluator(Allowance allowance) {
+        this(allowance, Comparisons.CONVERTING);
     }
 
-    Evaluator(WorkMeter meter, Comparisons comparisons) {
-        this.meter = meter;
+    Evaluator(Allowance allowance, Comparisons comparisons) {
+        meter = new WorkMeter(allowance);
         this.comparisons = comparisons;
     }
 
@@ -42,7 +43,7 @@ public final class Evaluator {
                 call.function() == ExpressionFunction.CASE ? choose(call.arguments(), row) : call(call, row);
         };
         // The user of a result may read all of it.
-        meter.spend(result.heapBytes());
+        meter.allowance.spend(result.heapBytes());
         return result;
     }
 

@@ -7,44 +7,49 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The functions of expressions: their names, their numbers of arguments, and where each is computed. Pure. */
 enum ExpressionFunction {
-    EXISTS(1, 1),
-    CASE(3, 3),
-    TO_NUMBER(1, 1),
-    TO_STR(1, 1),
-    ABS(1, 1),
-    CEIL(1, 1),
-    FLOOR(1, 1),
-    EXP(1, 1),
-    LOG(1, 1),
-    LOG2(1, 1),
-    SQRT(1, 1),
-    UPPER(1, 1),
-    LOWER(1, 1),
-    STRLEN(1, 1),
-    STARTSWITH(2, 2),
-    CONTAINS(2, 2),
-    SUBSTR(3, 3),
-    FORMAT(1, Integer.MAX_VALUE),
-    SPLIT(1, 3),
-    TIMEFMT(1, 2),
-    PARSETIME(1, 2),
-    MINUTE(1, 1),
-    HOUR(1, 1),
-    DAY(1, 1),
-    MONTH(1, 1),
-    DAYOFWEEK(1, 1),
-    DAYOFMONTH(1, 1),
-    DAYOFYEAR(1, 1),
-    MONTHOFYEAR(1, 1),
-    YEAR(1, 1),
-    GEODISTANCE(2, 4);
-
-    private static final String TIME_FORMAT = "%FT%TZ";
+    EXISTS(1, 1, call -> Datum.of(!(call.first() instanceof Datum.Absent))),
+    CASE(3, 3, _ -> {
+        throw new AssertionError("the evaluator runs only one branch of case()");
+    }),
+    TO_NUMBER(1, 1, call -> Datum.of(InfixOperator.number(call.first()))),
+    TO_STR(1, 1, call -> Datum.of(TextFunctions.printed(call.first()))),
+    ABS(1, 1, call -> Datum.of(Math.abs(call.first().toNumber()))),
+    CEIL(1, 1, call -> Datum.of(Math.ceil(call.first().toNumber()))),
+    FLOOR(1, 1, call -> Datum.of(Math.floor(call.first().toNumber()))),
+    EXP(1, 1, call -> Datum.of(StrictMath.exp(call.first().toNumber()))),
+    LOG(1, 1, call -> Datum.of(StrictMath.log(call.first().toNumber()))),
+    LOG2(1, 1, call -> Datum.of(log2(call.first().toNumber()))),
+    SQRT(1, 1, call -> Datum.of(Math.sqrt(call.first().toNumber()))),
+    UPPER(1, 1, call -> TextFunctions.changeCase(call.first(), 'a', 'A', call.meter)),
+    LOWER(1, 1, call -> TextFunctions.changeCase(call.first(), 'A', 'a', call.meter)),
+    STRLEN(1, 1, call -> Datum.of(call.text(0).length)),
+    STARTSWITH(2, 2, call -> Datum.of(TextFunctions.startsWith(call.text(0), call.text(1)))),
+    CONTAINS(2, 2, call -> Datum.of(TextFunctions.occurrences(call.text(0), call.text(1), call.meter.allowance))),
+    SUBSTR(3, 3, call -> TextFunctions.substring(call.text(0), call.whole(1), call.whole(2), call.meter)),
+    FORMAT(1, Integer.MAX_VALUE, call -> TextFunctions.format(call.text(0), call.arguments, call.meter)),
+    SPLIT(1, 3, call -> TextFunctions.split(call.text(0), call.textOr(1, ","), call.textOr(2, " "), call.meter)),
+    TIMEFMT(1, 2, call -> formatTime(call.first().toNumber(), call.textOr(1, Strftime.USUAL_FORMAT), call.meter)),
+    PARSETIME(1, 2, call -> Strptime.parse(call.text(0), call.textOr(1, Strftime.USUAL_FORMAT))),
+    MINUTE(1, 1, call -> ofTime(call, time -> seconds(time.truncatedTo(ChronoUnit.MINUTES)))),
+    HOUR(1, 1, call -> ofTime(call, time -> seconds(time.truncatedTo(ChronoUnit.HOURS)))),
+    DAY(1, 1, call -> ofTime(call, time -> seconds(time.truncatedTo(ChronoUnit.DAYS)))),
+    MONTH(
+            1,
+            1,
+            call -> ofTime(
+                    call, time -> seconds(time.truncatedTo(ChronoUnit.DAYS).withDayOfMonth(1)))),
+    DAYOFWEEK(1, 1, call -> ofTime(call, time -> time.getDayOfWeek().getValue() % 7)),
+    DAYOFMONTH(1, 1, call -> ofTime(call, LocalDateTime::getDayOfMonth)),
+    DAYOFYEAR(1, 1, call -> ofTime(call, time -> time.getDayOfYear() - 1)),
+    MONTHOFYEAR(1, 1, call -> ofTime(call, time -> time.getMonthValue() - 1)),
+    YEAR(1, 1, call -> ofTime(call, LocalDateTime::getYear)),
+    GEODISTANCE(2, 4, call -> Datum.of(GreatCircle.meters(call.arguments)));
 
     /** About a billion years, which is the range of {@link LocalDateTime}. */
     private static final double EPOCH_SECONDS_MAX = 3e16;
@@ -52,9 +57,13 @@ enum ExpressionFunction {
     private final int argumentsMin;
     private final int argumentsMax;
 
-    ExpressionFunction(int argumentsMin, int argumentsMax) {
+    @SuppressWarnings("ImmutableEnumChecker") // the bodies are pure
+    private final Function<Invocation, Datum> body;
+
+    ExpressionFunction(int argumentsMin, int argumentsMax, Function<Invocation, Datum> body) {
         this.argumentsMin = argumentsMin;
         this.argumentsMax = argumentsMax;
+        this.body = body;
     }
 
     static @Nullable ExpressionFunction named(String name) {
@@ -76,59 +85,31 @@ enum ExpressionFunction {
     }
 
     Datum apply(List<Datum> arguments, WorkMeter meter) {
-        Datum first = arguments.getFirst();
-        return switch (this) {
-            case EXISTS -> Datum.of(!(first instanceof Datum.Absent));
-            case CASE -> throw new AssertionError("the evaluator runs only one branch of case()");
-            case TO_NUMBER -> Datum.of(InfixOperator.number(first));
-            case TO_STR -> Datum.of(TextFunctions.printed(first));
-            case ABS -> Datum.of(Math.abs(first.toNumber()));
-            case CEIL -> Datum.of(Math.ceil(first.toNumber()));
-            case FLOOR -> Datum.of(Math.floor(first.toNumber()));
-            case EXP -> Datum.of(StrictMath.exp(first.toNumber()));
-            case LOG -> Datum.of(StrictMath.log(first.toNumber()));
-            case LOG2 -> Datum.of(log2(first.toNumber()));
-            case SQRT -> Datum.of(Math.sqrt(first.toNumber()));
-            case UPPER -> TextFunctions.changeCase(first, 'a', 'A', meter);
-            case LOWER -> TextFunctions.changeCase(first, 'A', 'a', meter);
-            case STRLEN -> Datum.of(text(first).length);
-            case STARTSWITH -> Datum.of(TextFunctions.startsWith(text(first), text(arguments.get(1))));
-            case CONTAINS -> Datum.of(TextFunctions.occurrences(text(first), text(arguments.get(1)), meter));
-            case SUBSTR ->
-                TextFunctions.substring(text(first), whole(arguments.get(1)), whole(arguments.get(2)), meter);
-            case FORMAT -> TextFunctions.format(text(first), arguments.subList(1, arguments.size()), meter);
-            case SPLIT -> TextFunctions.split(text(first), textOr(arguments, 1, ","), textOr(arguments, 2, " "), meter);
-            case TIMEFMT -> formatTime(first.toNumber(), textOr(arguments, 1, TIME_FORMAT), meter);
-            case PARSETIME -> Strptime.parse(text(first), textOr(arguments, 1, TIME_FORMAT));
-            case MINUTE -> ofTime(first, time -> seconds(time.truncatedTo(ChronoUnit.MINUTES)));
-            case HOUR -> ofTime(first, time -> seconds(time.truncatedTo(ChronoUnit.HOURS)));
-            case DAY -> ofTime(first, time -> seconds(time.truncatedTo(ChronoUnit.DAYS)));
-            case MONTH ->
-                ofTime(first, time -> seconds(time.truncatedTo(ChronoUnit.DAYS).withDayOfMonth(1)));
-            case DAYOFWEEK -> ofTime(first, time -> time.getDayOfWeek().getValue() % 7);
-            case DAYOFMONTH -> ofTime(first, LocalDateTime::getDayOfMonth);
-            case DAYOFYEAR -> ofTime(first, time -> time.getDayOfYear() - 1);
-            case MONTHOFYEAR -> ofTime(first, time -> time.getMonthValue() - 1);
-            case YEAR -> ofTime(first, LocalDateTime::getYear);
-            case GEODISTANCE -> Datum.of(GreatCircle.meters(arguments));
-        };
+        return body.apply(new Invocation(name(), arguments, meter));
     }
 
-    /** A number serves as a string, because a field of a hash is both. */
-    private byte[] text(Datum argument) {
-        if (argument instanceof Datum.Absent || argument instanceof Datum.Items) {
-            throw new SearchException("Invalid type for an argument of function '" + name().toLowerCase(Locale.ROOT)
-                    + "'. Expected a string");
+    private record Invocation(String name, List<Datum> arguments, WorkMeter meter) {
+        Datum first() {
+            return arguments.getFirst();
         }
-        return TextFunctions.printed(argument);
-    }
 
-    private byte[] textOr(List<Datum> arguments, int index, String standard) {
-        return index < arguments.size() ? text(arguments.get(index)) : standard.getBytes(StandardCharsets.US_ASCII);
-    }
+        /** A number serves as a string, because a field of a hash is both. */
+        byte[] text(int index) {
+            Datum argument = arguments.get(index);
+            if (argument instanceof Datum.Absent || argument instanceof Datum.Items) {
+                throw new SearchException("Invalid type for an argument of function '" + name().toLowerCase(Locale.ROOT)
+                        + "'. Expected a string");
+            }
+            return TextFunctions.printed(argument);
+        }
 
-    private static int whole(Datum argument) {
-        return (int) InfixOperator.number(argument);
+        byte[] textOr(int index, String standard) {
+            return index < arguments.size() ? text(index) : standard.getBytes(StandardCharsets.US_ASCII);
+        }
+
+        int whole(int index) {
+            return (int) InfixOperator.number(arguments.get(index));
+        }
     }
 
     /** Exact for powers of two, which a quotient of logarithms is not. */
@@ -145,8 +126,8 @@ enum ExpressionFunction {
     }
 
     /** As in Redis, a time before 1970 has no parts. */
-    private static Datum ofTime(Datum argument, ToLongFunction<LocalDateTime> part) {
-        double epochSeconds = argument.toNumber();
+    private static Datum ofTime(Invocation call, ToLongFunction<LocalDateTime> part) {
+        double epochSeconds = call.first().toNumber();
         return epochSeconds >= 0 && epochSeconds <= EPOCH_SECONDS_MAX
                 ? Datum.of((double) part.applyAsLong(time(epochSeconds)))
                 : Datum.Absent.NULL;

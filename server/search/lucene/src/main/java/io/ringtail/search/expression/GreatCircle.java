@@ -17,7 +17,9 @@ final class GreatCircle {
         List<Double> radians = new ArrayList<>();
         for (Datum argument : arguments) {
             if (argument instanceof Datum.Text(byte[] text) && Double.isNaN(argument.toNumber())) {
-                addPoint(text, radians);
+                for (double degrees : NumberSpelling.parsePair(text)) {
+                    radians.add(Math.toRadians(degrees));
+                }
             } else {
                 radians.add(Math.toRadians(argument.toNumber()));
             }
@@ -31,15 +33,5 @@ final class GreatCircle {
                 north * north + StrictMath.cos(radians.get(1)) * StrictMath.cos(radians.get(3)) * east * east;
         double meters = 2 * EARTH_RADIUS_METERS * StrictMath.asin(Math.sqrt(Math.min(1, haversine)));
         return Math.rint(meters * 100) / 100;
-    }
-
-    private static void addPoint(byte[] text, List<Double> radians) {
-        int end = NumberSpelling.end(text, 0, text.length);
-        int second = end;
-        while (second < text.length && (text[second] == ',' || text[second] == ' ')) {
-            second++;
-        }
-        radians.add(Math.toRadians(NumberSpelling.parse(text, 0, end)));
-        radians.add(second == end ? Double.NaN : Math.toRadians(NumberSpelling.parse(text, second, text.length)));
     }
 }

@@ -2,33 +2,38 @@ package io.ringtail.search.expression;
 
 import io.ringtail.search.error.SearchException;
 import java.util.Arrays;
+import java.util.function.BinaryOperator;
 
 /** The binary operators, with their precedence and their conversions. Pure. */
 enum InfixOperator {
     // A symbol stands before the symbols that are its prefixes, because the parser takes the first match.
-    OR("||", 1),
-    AND("&&", 2),
-    EQUAL("==", 3),
-    UNEQUAL("!=", 3),
-    AT_MOST("<=", 3),
-    AT_LEAST(">=", 3),
-    LESS("<", 3),
-    GREATER(">", 3),
-    PLUS("+", 4),
-    MINUS("-", 4),
-    TIMES("*", 5),
-    DIVIDE("/", 5),
-    MODULO("%", 5),
-    POWER("^", 6);
+    OR("||", 1, (left, right) -> Datum.of(left.isTrue() || right.isTrue())),
+    AND("&&", 2, (left, right) -> Datum.of(left.isTrue() && right.isTrue())),
+    EQUAL("==", 3, (left, right) -> Datum.of(compare(left, right) == 0)),
+    UNEQUAL("!=", 3, (left, right) -> Datum.of(compare(left, right) != 0)),
+    AT_MOST("<=", 3, (left, right) -> Datum.of(compare(left, right) <= 0)),
+    AT_LEAST(">=", 3, (left, right) -> Datum.of(compare(left, right) >= 0)),
+    LESS("<", 3, (left, right) -> Datum.of(compare(left, right) < 0)),
+    GREATER(">", 3, (left, right) -> Datum.of(compare(left, right) > 0)),
+    PLUS("+", 4, (left, right) -> Datum.of(number(left) + number(right))),
+    MINUS("-", 4, (left, right) -> Datum.of(number(left) - number(right))),
+    TIMES("*", 5, (left, right) -> Datum.of(number(left) * number(right))),
+    DIVIDE("/", 5, (left, right) -> Datum.of(quotient(number(left), number(right)))),
+    MODULO("%", 5, (left, right) -> Datum.of(remainder(number(left), number(right)))),
+    POWER("^", 6, (left, right) -> Datum.of(power(number(left), number(right))));
 
     final String symbol;
 
     /** A higher precedence binds tighter. */
     final int precedence;
 
-    InfixOperator(String symbol, int precedence) {
+    @SuppressWarnings("ImmutableEnumChecker") // the operations are pure
+    private final BinaryOperator<Datum> operation;
+
+    InfixOperator(String symbol, int precedence, BinaryOperator<Datum> operation) {
         this.symbol = symbol;
         this.precedence = precedence;
+        this.operation = operation;
     }
 
     boolean isComparison() {
@@ -37,22 +42,7 @@ enum InfixOperator {
 
     /** Neither operand is missing. */
     Datum apply(Datum left, Datum right) {
-        return switch (this) {
-            case OR -> Datum.of(left.isTrue() || right.isTrue());
-            case AND -> Datum.of(left.isTrue() && right.isTrue());
-            case EQUAL -> Datum.of(compare(left, right) == 0);
-            case UNEQUAL -> Datum.of(compare(left, right) != 0);
-            case AT_MOST -> Datum.of(compare(left, right) <= 0);
-            case AT_LEAST -> Datum.of(compare(left, right) >= 0);
-            case LESS -> Datum.of(compare(left, right) < 0);
-            case GREATER -> Datum.of(compare(left, right) > 0);
-            case PLUS -> Datum.of(number(left) + number(right));
-            case MINUS -> Datum.of(number(left) - number(right));
-            case TIMES -> Datum.of(number(left) * number(right));
-            case DIVIDE -> Datum.of(quotient(number(left), number(right)));
-            case MODULO -> Datum.of(remainder(number(left), number(right)));
-            case POWER -> Datum.of(power(number(left), number(right)));
-        };
+        return operation.apply(left, right);
     }
 
     /** Whether a value is a number or spells one. */

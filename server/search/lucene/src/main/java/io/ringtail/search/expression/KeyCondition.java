@@ -38,7 +38,7 @@ public record KeyCondition(ExpressionNode expression, List<String> properties) {
             // A null does not spread through the expression, so `!(@a == 1)` holds for a key without the property.
             row[1 + i] = values.get(i) == Datum.Absent.MISSING ? Datum.Absent.NULL : values.get(i);
         }
-        Evaluator evaluator = new Evaluator(new WorkMeter(fixedWork()), Evaluator.Comparisons.STRICT);
+        Evaluator evaluator = new Evaluator(fixedWork(), Evaluator.Comparisons.STRICT);
         try {
             return evaluator.evaluate(expression, row).isTrue();
         } catch (SearchException failed) {

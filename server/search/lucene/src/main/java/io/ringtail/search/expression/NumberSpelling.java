@@ -50,6 +50,16 @@ public final class NumberSpelling {
         return Double.parseDouble(new String(bytes, from, to - from, StandardCharsets.US_ASCII));
     }
 
+    /** Two numbers with commas or blanks between them. At least one is NaN if the text is anything else. */
+    public static double[] parsePair(byte[] text) {
+        int end = end(text, 0, text.length);
+        int second = end;
+        while (second < text.length && (text[second] == ',' || text[second] == ' ')) {
+            second++;
+        }
+        return new double[] {parse(text, 0, end), second == end ? Double.NaN : parse(text, second, text.length)};
+    }
+
     /** Where the longest number that begins at {@code from} ends, or {@code from} if no number begins there. */
     public static int end(byte[] bytes, int from, int to) {
         int start = afterSign(bytes, from, to);

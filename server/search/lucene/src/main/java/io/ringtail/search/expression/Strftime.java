@@ -14,6 +14,7 @@ final class Strftime {
     static final List<String> MONTHS = List.of(
             "January February March April May June July August September October November December".split(" ", -1));
     static final int SHORT_NAME_SIZE = 3;
+    static final String USUAL_FORMAT = "%FT%TZ";
 
     private Strftime() {}
 

@@ -1,5 +1,6 @@
 package io.ringtail.search.expression;
 
+import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -35,13 +36,13 @@ final class TextFunctions {
     }
 
     /** Occurrences do not overlap. The empty string occurs before each byte and at the end. */
-    static int occurrences(byte[] text, byte[] part, WorkMeter meter) {
+    static int occurrences(byte[] text, byte[] part, Allowance allowance) {
         int count = 0;
         int offset = 0;
         while (offset <= text.length - part.length) {
             int mismatch = Arrays.mismatch(text, offset, offset + part.length, part, 0, part.length);
             // The search is quadratic at worst, so each comparison counts as work.
-            meter.spend(1L + (mismatch < 0 ? part.length : mismatch));
+            allowance.spend(1L + (mismatch < 0 ? part.length : mismatch));
             count += mismatch < 0 ? 1 : 0;
             offset += mismatch < 0 ? Math.max(1, part.length) : 1;
         }
@@ -55,10 +56,11 @@ final class TextFunctions {
         return from < 0 || from >= to ? Datum.of(new byte[0]) : copy(text, (int) from, (int) to, meter);
     }
 
+    /** @param arguments of the function, so the first is the format */
     static Datum format(byte[] format, List<Datum> arguments, WorkMeter meter) {
         meter.build(format.length);
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        int used = 0;
+        int used = 1;
         for (int offset = 0; offset < format.length; offset++) {
             if (format[offset] != '%') {
                 text.write(format[offset]);

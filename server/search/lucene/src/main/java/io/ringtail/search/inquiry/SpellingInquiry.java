@@ -5,7 +5,6 @@ import io.ringtail.search.answer.AnswerReader;
 import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
-import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.match.EditDistance;
@@ -100,7 +99,6 @@ final class SpellingInquiry implements Inquiry {
                 Math.max(1, nodes.stream().mapToLong(AnswerReader::total).sum());
         Set<BytesRef> excluded = wordsOf(options.excluded(), allowance);
         Set<BytesRef> included = wordsOf(options.included(), allowance);
-        WorkMeter meter = new WorkMeter(allowance);
         Map<BytesRef, Map<BytesRef, Long>> wrong = new LinkedHashMap<>();
         for (BytesRef word : words.keySet()) {
             Map<BytesRef, Long> near = new TreeMap<>();
@@ -114,7 +112,7 @@ final class SpellingInquiry implements Inquiry {
             if (!near.containsKey(word) && !excluded.contains(word)) {
                 EditDistance distance = new EditDistance(new TermPattern.Fuzzy(word.bytes, options.distance()));
                 for (BytesRef term : included) {
-                    meter.spend(distance.work(term));
+                    allowance.spend(distance.work(term));
                     if (distance.compare(term) == EditDistance.NEAR) {
                         allowance.take(ENTRY_BYTES);
                         near.putIfAbsent(term, 0L);

@@ -4,7 +4,6 @@ import io.ringtail.search.answer.AnswerReader;
 import io.ringtail.search.answer.AnswerWriter;
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
-import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.match.Scope;
@@ -46,10 +45,9 @@ record TagValuesInquiry(SchemaField field) implements Inquiry {
         Terms terms = MultiTerms.getTerms(reader, DocumentLayout.valuesOf(field));
         TermsEnum tags = terms == null ? TermsEnum.EMPTY : terms.iterator();
         Bits counted = MultiBits.getLiveDocs(reader);
-        WorkMeter meter = new WorkMeter(scope.allowance());
         PostingsEnum documents = null;
         for (BytesRef tag = tags.next(); tag != null; tag = tags.next()) {
-            meter.spend(TAG_BYTES + tag.length);
+            scope.allowance().spend(TAG_BYTES + tag.length);
             documents = tags.postings(documents, PostingsEnum.NONE);
             if (SlotDocuments.nextLive(documents, counted)) {
                 out.optional(BytesRef.deepCopyOf(tag).bytes);

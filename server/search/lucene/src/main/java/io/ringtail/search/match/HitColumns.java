@@ -11,7 +11,6 @@ import io.ringtail.search.schema.IndexDefinition;
 import io.ringtail.search.schema.IndexSettings;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +24,7 @@ import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.ReaderUtil;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.NumericUtils;
+import org.apache.lucene.util.VectorUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,11 +200,7 @@ public final class HitColumns {
                         instanceof Content key
                 && new DocumentMapper(definition).datum(key.byName(), name) instanceof Datum.Text(byte[] payload)
                 && payload.length == wanted.length) {
-            return 1
-                    / (1.0
-                            + new BigInteger(1, payload)
-                                    .xor(new BigInteger(1, wanted))
-                                    .bitCount());
+            return 1 / (1.0 + VectorUtil.xorBitCount(payload, wanted));
         }
         return 0;
     }

@@ -2,7 +2,6 @@ package io.ringtail.search.match;
 
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
-import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.index.IndexSnapshot;
 import io.ringtail.search.index.SlotDocuments;
 import io.ringtail.search.query.Criterion;
@@ -133,12 +132,11 @@ public final class Matches {
     }
 
     private void forEach(Query of, HitConsumer consumer) throws IOException {
-        WorkMeter meter = new WorkMeter(allowance);
         HitColumns columns = columns();
         scan(of, (docBase, batch) -> {
             for (int i = 0; i < batch.size(); i++) {
                 Hit hit = columns.hit(docBase + batch.docs()[i], batch.relevance(i), Double.NaN);
-                meter.spend(BestHits.heapBytes(hit));
+                allowance.spend(BestHits.heapBytes(hit));
                 consumer.accept(hit);
             }
         });
@@ -210,11 +208,10 @@ public final class Matches {
 
     private List<Neighbor> documentsBehind(BytesRef start, int count, @Nullable Bits accepted) throws IOException {
         List<Neighbor> found = new ArrayList<>();
-        WorkMeter meter = new WorkMeter(allowance);
         TermsEnum ids = MultiTerms.getTerms(reader, DocumentLayout.ID).iterator();
         BytesRef id = ids.seekCeil(start) == TermsEnum.SeekStatus.END ? null : ids.term();
         for (PostingsEnum documents = null; id != null && found.size() < count; id = ids.next()) {
-            meter.spend(id.length);
+            allowance.spend(id.length);
             documents = ids.postings(documents, PostingsEnum.NONE);
             if (!id.equals(start) && SlotDocuments.nextLive(documents, accepted)) {
                 found.add(new Neighbor(documents.docID(), Double.NaN));

@@ -1,6 +1,6 @@
 package io.ringtail.search.match;
 
-import io.ringtail.search.expression.WorkMeter;
+import io.ringtail.search.error.Allowance;
 import io.ringtail.search.query.Proximity;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Where the words of a criterion stand in a document. Phrases, SLOP and INORDER compare these positions. As in Redis, a
  * group in parentheses stands wherever any of its words stands. Immutable.
  */
-sealed interface PositionSource {
+interface PositionSource {
     /** Reads one segment, in the order of its documents. */
     @FunctionalInterface
     interface Cursor {
@@ -23,11 +23,10 @@ sealed interface PositionSource {
         int[] positions(int doc) throws IOException;
     }
 
-    Cursor open(LeafReader segment, WorkMeter meter) throws IOException;
+    Cursor open(LeafReader segment, Allowance allowance) throws IOException;
 
-    record OfTerm(Term term) implements PositionSource {
-        @Override
-        public Cursor open(LeafReader segment, WorkMeter meter) throws IOException {
+    static PositionSource ofTerm(Term term) {
+        return (segment, _) -> {
             PostingsEnum postings = segment.postings(term, PostingsEnum.POSITIONS);
             int[] none = new int[0];
             return doc -> {
@@ -40,23 +39,19 @@ sealed interface PositionSource {
                 }
                 return positions;
             };
-        }
+        };
     }
 
     /** @param needed so many of the sources must match: one of alternatives, and all of a conjunction */
-    record WordGroup(
-            List<PositionSource> sources,
-            int needed,
-            @Nullable Proximity proximity) implements PositionSource {
-        @Override
-        public Cursor open(LeafReader segment, WorkMeter meter) throws IOException {
-            List<Cursor> cursors = openAll(sources, segment, meter);
+    static PositionSource ofGroup(List<PositionSource> sources, int needed, @Nullable Proximity proximity) {
+        return (segment, allowance) -> {
+            List<Cursor> cursors = openAll(sources, segment, allowance);
             return doc -> {
-                List<int[]> positions = present(cursors, doc, meter);
+                List<int[]> positions = present(cursors, doc, allowance);
                 boolean matches = positions.size() >= needed && (proximity == null || proximity.holds(positions));
                 return union(matches ? positions : List.of());
             };
-        }
+        };
     }
 
     /**
@@ -64,26 +59,26 @@ sealed interface PositionSource {
      * by something other than words, and may stand anywhere.
      */
     static CheckedQuery.Check check(
-            List<PositionSource> operands, Proximity proximity, LeafReader segment, WorkMeter meter)
+            List<PositionSource> operands, Proximity proximity, LeafReader segment, Allowance allowance)
             throws IOException {
-        List<Cursor> cursors = openAll(operands, segment, meter);
-        return doc -> proximity.holds(present(cursors, doc, meter));
+        List<Cursor> cursors = openAll(operands, segment, allowance);
+        return doc -> proximity.holds(present(cursors, doc, allowance));
     }
 
-    private static List<Cursor> openAll(List<PositionSource> sources, LeafReader segment, WorkMeter meter)
+    private static List<Cursor> openAll(List<PositionSource> sources, LeafReader segment, Allowance allowance)
             throws IOException {
         List<Cursor> cursors = new ArrayList<>(sources.size());
         for (PositionSource source : sources) {
-            cursors.add(source.open(segment, meter));
+            cursors.add(source.open(segment, allowance));
         }
         return cursors;
     }
 
-    private static List<int[]> present(List<Cursor> cursors, int doc, WorkMeter meter) throws IOException {
+    private static List<int[]> present(List<Cursor> cursors, int doc, Allowance allowance) throws IOException {
         List<int[]> found = new ArrayList<>();
         for (Cursor cursor : cursors) {
             int[] positions = cursor.positions(doc);
-            meter.spend((1L + positions.length) * Integer.BYTES);
+            allowance.spend((1L + positions.length) * Integer.BYTES);
             if (positions.length > 0) {
                 found.add(positions);
             }

@@ -3,7 +3,6 @@ package io.ringtail.search.match;
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
-import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.Proximity;
 import io.ringtail.search.schema.SchemaField;
@@ -61,7 +60,6 @@ final class QueryTranslator {
 
     private final IndexSearcher searcher;
     private final Allowance allowance;
-    private final WorkMeter meter;
     private final TermExpander expander;
     private final Relevance relevance;
     private int clauseCount;
@@ -70,7 +68,6 @@ final class QueryTranslator {
         this.relevance = relevance;
         this.searcher = searcher;
         this.allowance = allowance;
-        meter = new WorkMeter(allowance);
         expander = new TermExpander(searcher.getIndexReader(), allowance);
     }
 
@@ -147,7 +144,7 @@ final class QueryTranslator {
             return query;
         }
         List<PositionSource> operands = positionsOf(and.operands());
-        return new CheckedQuery(query, segment -> PositionSource.check(operands, proximity, segment, meter));
+        return new CheckedQuery(query, segment -> PositionSource.check(operands, proximity, segment, allowance));
     }
 
     private Query word(Criterion.Word word, double weight) {
@@ -240,10 +237,10 @@ final class QueryTranslator {
                 case Criterion.And and
                 when and.ranks() -> {
                     List<PositionSource> all = positionsOf(and.operands());
-                    sources.add(new PositionSource.WordGroup(all, all.size(), and.proximity()));
+                    sources.add(PositionSource.ofGroup(all, all.size(), and.proximity()));
                 }
                 case Criterion.Or or
-                when or.ranks() -> sources.add(new PositionSource.WordGroup(positionsOf(or.operands()), 1, null));
+                when or.ranks() -> sources.add(PositionSource.ofGroup(positionsOf(or.operands()), 1, null));
                 case Criterion.Weighted weighted -> sources.addAll(positionsOf(List.of(weighted.operand())));
                 default -> {}
             }
@@ -255,9 +252,9 @@ final class QueryTranslator {
         List<PositionSource> sources = new ArrayList<>();
         for (Term term : terms) {
             countClause(term.bytes().length);
-            sources.add(new PositionSource.OfTerm(term));
+            sources.add(PositionSource.ofTerm(term));
         }
-        return new PositionSource.WordGroup(sources, 1, null);
+        return PositionSource.ofGroup(sources, 1, null);
     }
 
     private Query leaf(Query query, double weight) {
@@ -271,7 +268,7 @@ final class QueryTranslator {
                     + " clauses, and a word is a clause in each field in which it is looked for");
         }
         allowance.take(CLAUSE_BYTES + termBytes);
-        meter.spend(CLAUSE_BYTES + termBytes);
+        allowance.spend(CLAUSE_BYTES + termBytes);
     }
 
     private static double weightOf(SchemaField field) {

@@ -2,7 +2,6 @@ package io.ringtail.search.match;
 
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
-import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.query.Criterion;
 import io.ringtail.search.query.Proximity;
 import io.ringtail.search.query.TermPattern;
@@ -28,7 +27,6 @@ public final class QueryWords {
 
     private final StopWords stopWords;
     private final Allowance allowance;
-    private final WorkMeter meter;
 
     /** A word of a text, in {@code [from, to)}. */
     public record TextWord(int from, int to, boolean isMatch) {
@@ -38,7 +36,6 @@ public final class QueryWords {
 
     public QueryWords(MatchRequest request, SchemaField field, Allowance allowance) {
         this.allowance = allowance;
-        meter = new WorkMeter(allowance);
         stopWords = request.definition().stopWords();
         collect(request.query().criterion(), field);
     }
@@ -100,11 +97,11 @@ public final class QueryWords {
 
     private boolean matches(byte[] word, WordStemmer stemmer) {
         BytesRef term = DocumentLayout.term(word);
-        meter.spend(word.length * (1L + globs.size() + neighbors.size()));
+        allowance.spend(word.length * (1L + globs.size() + neighbors.size()));
         return terms.contains(term)
                 || terms.contains(DocumentLayout.stemTerm(stemmer.stem(word)))
                 || globs.stream().anyMatch(glob -> {
-                    meter.spend(term.length);
+                    allowance.spend(term.length);
                     return glob.matches(term.bytes, 0, term.length);
                 })
                 || neighbors.stream().anyMatch(distance -> distance.compare(term) == EditDistance.NEAR);

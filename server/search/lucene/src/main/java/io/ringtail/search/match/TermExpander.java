@@ -3,7 +3,6 @@ package io.ringtail.search.match;
 import io.ringtail.search.document.DocumentLayout;
 import io.ringtail.search.error.Allowance;
 import io.ringtail.search.error.SearchException;
-import io.ringtail.search.expression.WorkMeter;
 import io.ringtail.search.query.TermPattern;
 import io.ringtail.search.schema.SchemaField;
 import java.io.IOException;
@@ -35,13 +34,11 @@ public final class TermExpander {
 
     private final IndexReader reader;
     private final Allowance allowance;
-    private final WorkMeter meter;
     private int termCount;
 
     public TermExpander(IndexReader reader, Allowance allowance) {
         this.reader = reader;
         this.allowance = allowance;
-        meter = new WorkMeter(allowance);
     }
 
     public List<Term> expand(List<SchemaField> fields, TermPattern pattern) throws IOException {
@@ -72,7 +69,7 @@ public final class TermExpander {
         BytesRef prefix = new BytesRef(glob.prefix());
         BytesRef term = seek(terms, prefix.compareTo(first) < 0 ? first : prefix);
         for (; term != null && StringHelper.startsWith(term, prefix); term = terms.next()) {
-            meter.spend((1L + term.length) * (1 + glob.elements().length - prefix.length));
+            allowance.spend((1L + term.length) * (1 + glob.elements().length - prefix.length));
             if (glob.matches(term.bytes, term.offset, term.offset + term.length)) {
                 add(term, found);
             }
@@ -84,7 +81,7 @@ public final class TermExpander {
             throws IOException {
         BytesRef term = seek(terms, first);
         while (term != null) {
-            meter.spend(distance.work(term));
+            allowance.spend(distance.work(term));
             int outcome = distance.compare(term);
             if (outcome == EditDistance.NEAR) {
                 add(term, found);

@@ -15,22 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class ClauseAttributes {
     private static final double WEIGHT_MAX = 1e9;
 
-    /** What a clause is, which decides the attributes that it may have. */
-    enum Clause {
-        PLAIN("WEIGHT", "SLOP", "INORDER", "PHONETIC"),
-        VECTOR_RANGE("WEIGHT", "YIELD_DISTANCE_AS", "EPSILON"),
-        KNN("YIELD_DISTANCE_AS", "EF_RUNTIME", "SEARCH_WINDOW_SIZE", "HYBRID_POLICY", "BATCH_SIZE", "SHARD_K_RATIO");
-
-        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
-        private final Set<String> attributes;
-
-        Clause(String... attributes) {
-            this.attributes = Set.of(attributes);
-        }
-    }
+    // The attributes that each kind of clause may have.
+    static final Set<String> OF_PLAIN = Set.of("WEIGHT", "SLOP", "INORDER", "PHONETIC");
+    static final Set<String> OF_VECTOR_RANGE = Set.of("WEIGHT", "YIELD_DISTANCE_AS", "EPSILON");
+    static final Set<String> OF_KNN = Set.of(
+            "YIELD_DISTANCE_AS", "EF_RUNTIME", "SEARCH_WINDOW_SIZE", "HYBRID_POLICY", "BATCH_SIZE", "SHARD_K_RATIO");
 
     private final QueryText text;
-    private final Clause clause;
+    private final Set<String> allowed;
     private @Nullable Double weight;
     private @Nullable Integer slop;
     private @Nullable Boolean isInOrder;
@@ -38,9 +30,9 @@ final class ClauseAttributes {
     private @Nullable Double epsilon;
     private @Nullable Integer efRuntime;
 
-    ClauseAttributes(QueryText text, Clause clause) {
+    ClauseAttributes(QueryText text, Set<String> allowed) {
         this.text = text;
-        this.clause = clause;
+        this.allowed = allowed;
     }
 
     /** Takes an arrow and a list in braces, if they come next. */
@@ -63,7 +55,7 @@ final class ClauseAttributes {
     /** Takes the value of an attribute. */
     void readValue(String name) {
         String attribute = name.toUpperCase(Locale.ROOT);
-        if (!clause.attributes.contains(attribute)) {
+        if (!allowed.contains(attribute)) {
             throw new SearchException("Invalid attribute " + name);
         }
         switch (attribute) {

@@ -147,7 +147,7 @@ final class FieldClauseParser {
         }
         float[] center = vector(field);
         text.expect("]");
-        ClauseAttributes attributes = new ClauseAttributes(text, ClauseAttributes.Clause.VECTOR_RANGE);
+        ClauseAttributes attributes = new ClauseAttributes(text, ClauseAttributes.OF_VECTOR_RANGE);
         attributes.readList();
         String name = attributes.distanceName();
         if (name != null) {
@@ -164,7 +164,7 @@ final class FieldClauseParser {
         int count = text.count();
         SchemaField field = require(reference(), "VECTOR");
         float[] center = vector(field);
-        ClauseAttributes attributes = new ClauseAttributes(text, ClauseAttributes.Clause.KNN);
+        ClauseAttributes attributes = new ClauseAttributes(text, ClauseAttributes.OF_KNN);
         while (!text.takes("]")) {
             String attribute = text.name();
             attributes.readValue(attribute.equalsIgnoreCase("AS") ? "YIELD_DISTANCE_AS" : attribute);

@@ -127,7 +127,7 @@ public final class QueryParser {
             operand = preferred == null ? null : new Criterion.Preferred(preferred);
         } else {
             operand = atom(fields);
-            ClauseAttributes attributes = new ClauseAttributes(text, ClauseAttributes.Clause.PLAIN);
+            ClauseAttributes attributes = new ClauseAttributes(text, ClauseAttributes.OF_PLAIN);
             operand = attributes.readList() && operand != null ? attributes.applyTo(operand) : operand;
         }
         depth--;

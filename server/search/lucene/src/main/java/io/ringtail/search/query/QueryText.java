@@ -114,7 +114,7 @@ final class QueryText {
         if (offset == start) {
             throw syntaxError();
         }
-        return WordSplitter.unescape(bytes, start, offset);
+        return WordSplitter.unescape(bytes, start, offset, _ -> true);
     }
 
     /** Takes the name of a field or of a distance. Unlike a word it may contain dots. */

@@ -6,6 +6,7 @@ import io.ringtail.search.text.WordSplitter;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,15 +114,7 @@ final class TagParser {
 
     /** A backslash before a letter or a digit stays, because it escapes nothing. */
     private static byte[] unescape(byte[] escaped) {
-        ByteArrayOutputStream tag = new ByteArrayOutputStream(escaped.length);
-        int offset = 0;
-        while (offset < escaped.length) {
-            boolean isEscape = escaped[offset] == '\\'
-                    && offset + 1 < escaped.length
-                    && (escaped[offset + 1] == '_' || !WordSplitter.isWordByte(escaped[offset + 1]));
-            offset += isEscape ? 1 : 0;
-            tag.write(escaped[offset++]);
-        }
-        return tag.toByteArray();
+        IntPredicate isEscapable = next -> next == '_' || !WordSplitter.isWordByte((byte) next);
+        return WordSplitter.unescape(escaped, 0, escaped.length, isEscapable);
     }
 }

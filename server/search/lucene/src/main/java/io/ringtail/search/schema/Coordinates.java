@@ -19,18 +19,7 @@ public record Coordinates(double longitude, double latitude) {
 
     /** Reads a longitude and a latitude with a comma or blanks between them. Null if the text is anything else. */
     public static @Nullable Coordinates parse(byte[] text) {
-        int end = 0;
-        while (end < text.length && !isSeparator(text[end])) {
-            end++;
-        }
-        int second = end;
-        while (second < text.length && isSeparator(text[second])) {
-            second++;
-        }
-        return of(NumberSpelling.parse(text, 0, end), NumberSpelling.parse(text, second, text.length));
-    }
-
-    private static boolean isSeparator(byte value) {
-        return value == ',' || value == ' ';
+        double[] pair = NumberSpelling.parsePair(text);
+        return of(pair[0], pair[1]);
     }
 }

@@ -2,6 +2,7 @@ package io.ringtail.search.text;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,12 +56,12 @@ public final class WordSplitter {
     }
 
     /** The bytes in {@code [from, to)} without the backslashes that escape. */
-    public static byte[] unescape(byte[] text, int from, int to) {
+    public static byte[] unescape(byte[] text, int from, int to, IntPredicate isEscapable) {
         byte[] word = new byte[to - from];
         int size = 0;
         int offset = from;
         while (offset < to) {
-            offset += text[offset] == '\\' && offset + 1 < to ? 1 : 0;
+            offset += text[offset] == '\\' && offset + 1 < to && isEscapable.test(text[offset + 1]) ? 1 : 0;
             word[size++] = text[offset++];
         }
         return size == word.length ? word : Arrays.copyOf(word, size);
@@ -73,7 +74,7 @@ public final class WordSplitter {
             runEnd = start < runEnd ? runEnd : endOfWord(text, start);
             offset = isChinese ? endBeforeWide() : runEnd;
             if (offset > start) {
-                return LowerCase.of(unescape(text, start, offset));
+                return LowerCase.of(unescape(text, start, offset, _ -> true));
             }
             int wide = wideAt(start);
             offset += wide == 0 ? 1 : Character.isBmpCodePoint(wide) ? 3 : 4;

@@ -63,12 +63,7 @@ final class DistanceScorer extends UpdateableRandomVectorScorer.AbstractUpdateab
     @Override
     public float bulkScore(int[] ordinals, float[] scores, int count) throws IOException {
         prefetch(ordinals, count);
-        float best = Float.NEGATIVE_INFINITY;
-        for (int i = 0; i < count; i++) {
-            scores[i] = score(ordinals[i]);
-            best = Math.max(best, scores[i]);
-        }
-        return best;
+        return super.bulkScore(ordinals, scores, count);
     }
 
     /**

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A <i>graph merge</i> takes the segments that have no graph yet, and the graphs that are not much larger than
  *       these together. At rest it also takes far larger graphs.
  *   <li>Only one graph merge is planned at a time. What arrives meanwhile goes into the next one. So a bulk load
- * inserts
- *       most vectors once, into a segment of the final size.
+ *       inserts most vectors once, into a segment of the final size.
  *   <li>No merge has more than {@code docsMax} live documents, because its graph is built on the heap.
  *   <li>Small segments are merged with their neighbors, into segments that are still too small for a graph.
  * </ol>
@@ -33,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GraphMergePolicy extends FilterMergePolicy {
     // A graph joins a merge if it is at most so many times as large as the rest of the merge. This bounds the bytes
-    // that
-    // are rewritten for each new document.
+    // that are rewritten for each new document.
     private static final int BUSY_SIZE_RATIO = 4;
     private static final int RESTING_SIZE_RATIO = 100;
 

@@ -39,8 +39,8 @@ final class SegmentSearch {
     /** The heap for a place in the beam: the result, and the candidates that wait for a visit. */
     private static final int BEAM_PLACE_BYTES = 128;
 
-    /** The clock is read after about 0.1 ms of arithmetic. */
-    private static final int ELEMENTS_PER_TIME_CHECK = 1 << 18;
+    /** So many elements are one unit of work. Then the clock is read after about 0.1 ms of arithmetic. */
+    private static final int ELEMENTS_PER_UNIT = 4;
 
     /** Follows the links of rejected vectors too. Lucene's shortcut for filters (ACORN) trades recall for speed. */
     private static final KnnSearchStrategy FOLLOW_ALL_LINKS = new KnnSearchStrategy.Hnsw(0);
@@ -50,7 +50,6 @@ final class SegmentSearch {
     private final @Nullable BinaryDocValues further;
     private final DistanceScorer scorer;
     private final Allowance allowance;
-    private long uncheckedElements;
 
     private SegmentSearch(
             LeafReader segment, String field, FloatVectorValues vectors, DistanceScorer scorer, Allowance allowance)
@@ -155,10 +154,6 @@ final class SegmentSearch {
     }
 
     private void countComparisons(int count) {
-        uncheckedElements += (long) count * vectors.dimension();
-        if (uncheckedElements >= ELEMENTS_PER_TIME_CHECK) {
-            uncheckedElements = 0;
-            allowance.checkTime();
-        }
+        allowance.spend((long) count * Math.ceilDiv(vectors.dimension(), ELEMENTS_PER_UNIT));
     }
 }

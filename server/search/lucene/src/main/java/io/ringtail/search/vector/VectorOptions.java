@@ -3,6 +3,7 @@ package io.ringtail.search.vector;
 import io.ringtail.search.error.SearchException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,23 +66,12 @@ public record VectorOptions(
             return null;
         }
         ByteBuffer elements = ByteBuffer.wrap(blob).order(ByteOrder.LITTLE_ENDIAN);
-        float[] vector = new float[dimensions];
-        for (int i = 0; i < vector.length; i++) {
-            vector[i] = type.read(elements);
-        }
-        return checkAndNormalize(vector);
+        return decode(_ -> type.read(elements));
     }
 
     /** Decodes an array of JSON. Returns null if the count is wrong or the type cannot hold a number. */
     public float @Nullable [] fromNumbers(double[] numbers) {
-        if (numbers.length != dimensions) {
-            return null;
-        }
-        float[] vector = new float[dimensions];
-        for (int i = 0; i < vector.length; i++) {
-            vector[i] = type.round(numbers[i]);
-        }
-        return checkAndNormalize(vector);
+        return numbers.length == dimensions ? decode(i -> type.round(numbers[i])) : null;
     }
 
     /** Decodes the vector of a query, or throws a {@link SearchException} that says what is wrong with it. */
@@ -103,11 +93,13 @@ public record VectorOptions(
         return dimensions * type.bytes();
     }
 
-    private float @Nullable [] checkAndNormalize(float[] vector) {
+    private float @Nullable [] decode(IntToDoubleFunction elementAt) {
+        float[] vector = new float[dimensions];
         // The squares of finite floats cannot overflow a double, so one test covers all elements.
         double squaredLength = 0;
-        for (float element : vector) {
-            squaredLength += (double) element * element;
+        for (int i = 0; i < vector.length; i++) {
+            vector[i] = (float) elementAt.applyAsDouble(i);
+            squaredLength += (double) vector[i] * vector[i];
         }
         if (!Double.isFinite(squaredLength)) {
             return null;

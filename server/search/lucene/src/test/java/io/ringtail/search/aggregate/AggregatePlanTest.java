@@ -221,7 +221,7 @@ class AggregatePlanTest {
         assertThat(ration.bytesLeft).isEqualTo(100_000 - part.length);
     }
 
-    private static final class Ration implements Allowance {
+    private static final class Ration extends Allowance {
         long bytesLeft;
         int checksLeft;
 

@@ -23,7 +23,7 @@ class EvaluatorTest {
                 name -> Math.max(0, NAMES.indexOf(name)),
                 name -> name.equals("p") ? "7".getBytes(UTF_8) : null);
         Datum[] row = {Datum.of(4), string, Datum.Absent.MISSING, Datum.of(9)};
-        return show(new Evaluator(new WorkMeter(allowance)).evaluate(expression, row));
+        return show(new Evaluator(allowance).evaluate(expression, row));
     }
 
     private static String evaluate(String text) {

@@ -213,7 +213,7 @@ class VectorFieldTest {
     }
 
     /** The time is over at the second check. */
-    private static final class TwoChecks implements Allowance {
+    private static final class TwoChecks extends Allowance {
         private int checks;
 
         @Override

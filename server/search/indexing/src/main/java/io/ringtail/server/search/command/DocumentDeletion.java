@@ -8,6 +8,7 @@ import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.IndexRequest;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -16,55 +17,41 @@ import java.util.stream.Stream;
  * ends after as many keys as the first search has counted, so busy writers cannot keep it going. Used by one thread at
  * a time.
  */
-final class DocumentDeletion {
+record DocumentDeletion(SearchContext context, SearchIndex index, CompletableFuture<Boolean> done) {
     private static final int KEYS_AT_ONCE = 256;
     private static final List<byte[]> QUERY = Stream.of("*", "NOCONTENT", "LIMIT", "0", Integer.toString(KEYS_AT_ONCE))
             .map(IndexEntry::bytes)
             .toList();
 
-    private final SearchContext context;
-    private final SearchIndex index;
-    private final IndexRequest search;
-    private final CompletableFuture<Long> done = new CompletableFuture<>();
-    private long total = -1;
-    private long deleted;
-
-    private DocumentDeletion(SearchContext context, SearchIndex index) {
-        this.context = context;
-        this.index = index;
-        search = new IndexRequest(IndexRequest.Kind.KEYS, index.entry().name(), QUERY, null, 2);
-    }
-
-    /** Completes with the number of keys. */
-    static CompletableFuture<Long> run(SearchContext context, SearchIndex index) {
-        DocumentDeletion deletion = new DocumentDeletion(context, index);
-        deletion.next();
+    static CompletableFuture<Boolean> run(SearchContext context, SearchIndex index) {
+        DocumentDeletion deletion = new DocumentDeletion(context, index, new CompletableFuture<>());
+        deletion.next(OptionalLong.empty());
         return deletion.done;
     }
 
-    private void next() {
+    /** @param wanted how many keys are still to be deleted; empty before the first search */
+    private void next(OptionalLong wanted) {
+        String name = index.entry().name();
         var unused = context.searches()
-                .run(search, index)
-                .thenCompose(this::delete)
-                .whenComplete((isOver, failure) -> {
+                .run(new IndexRequest(IndexRequest.Kind.KEYS, name, QUERY, null, 2), index)
+                .thenCompose(found -> delete(found, wanted))
+                .whenComplete((left, failure) -> {
                     if (failure != null) {
                         done.completeExceptionally(failure);
-                    } else if (isOver) {
-                        done.complete(deleted);
+                    } else if (left <= 0) {
+                        done.complete(true);
                     } else {
-                        next();
+                        next(OptionalLong.of(left));
                     }
                 });
     }
 
-    /** Completes with whether that was all. */
-    private CompletableFuture<Boolean> delete(byte[] found) {
+    /** Completes with how many keys are left. */
+    private CompletableFuture<Long> delete(byte[] found, OptionalLong wanted) {
         List<Reply> rows = ((Reply.Array) OwnCommands.decode(found)).elements();
-        total = total < 0 ? ((Reply.Int) rows.getFirst()).value() : total;
         if (rows.size() == 1) {
-            return CompletableFuture.completedFuture(true);
+            return CompletableFuture.completedFuture(0L);
         }
-        deleted += rows.size() - 1;
         byte[][] unlink = Stream.concat(
                         Stream.of(IndexEntry.bytes("UNLINK")),
                         rows.stream().skip(1).map(row -> ((Reply.Bulk) row).bytes()))
@@ -73,7 +60,7 @@ final class DocumentDeletion {
             if (OwnCommands.decode(reply) instanceof Reply.Failure(String text)) {
                 throw new SearchException(text);
             }
-            return deleted >= total;
+            return wanted.orElse(((Reply.Int) rows.getFirst()).value()) - (rows.size() - 1);
         });
     }
 }

@@ -74,7 +74,7 @@ public final class QueryThreads {
     }
 
     /** The time of one request at one node, and its part of the memory of clients. Confined to its thread. */
-    final class RequestAllowance implements Allowance, AutoCloseable {
+    final class RequestAllowance extends Allowance implements AutoCloseable {
         /** Memory is taken in such steps, because all threads share the budget's counter. */
         private static final int STEP_BYTES = 64 << 10;
 

@@ -47,7 +47,6 @@ record PartitionProofs(ClusterNode node, Indexes indexes, Placements placements)
      */
     boolean advance(Ring ring, FollowedList list, Consumer<Boolean> told) {
         Map<Long, BitSet> lacking = new HashMap<>();
-        BitSet partitions = new BitSet();
         Replication replication = null;
         boolean areAllListed = true;
         for (SearchIndex index : indexes.all()) {
@@ -61,14 +60,10 @@ record PartitionProofs(ClusterNode node, Indexes indexes, Placements placements)
             } else if (replication == null || replication.equals(placement.replication())) {
                 replication = placement.replication();
                 lacking.put(index.id(), unproven);
-                partitions.or(unproven);
             }
         }
         if (replication != null) {
-            BitSet some = new BitSet();
-            partitions.stream().limit(PARTITIONS_AT_ONCE).forEach(some::set);
-            lacking.values().forEach(unproven -> unproven.and(some));
-            prove(ring, list, replication, some, lacking, told);
+            prove(ring, list, replication, lacking, told);
         }
         list.isWhollyProven = replication == null && areAllListed;
         return areAllListed;
@@ -85,17 +80,17 @@ record PartitionProofs(ClusterNode node, Indexes indexes, Placements placements)
     }
 
     private void prove(
-            Ring ring,
-            FollowedList list,
-            Replication replication,
-            BitSet partitions,
-            Map<Long, BitSet> lacking,
-            Consumer<Boolean> told) {
+            Ring ring, FollowedList list, Replication replication, Map<Long, BitSet> lacking, Consumer<Boolean> told) {
+        BitSet partitions = new BitSet();
+        lacking.values().forEach(partitions::or);
+        BitSet some = new BitSet();
+        partitions.stream().limit(PARTITIONS_AT_ONCE).forEach(some::set);
+        lacking.values().forEach(unproven -> unproven.and(some));
         int breaks = list.breaks;
         list.isProving = true;
         boolean skipsRepair = node.options().flaws().contains(Flaw.POSITION_WITHOUT_REPAIR);
         node.antiEntropy()
-                .fetchPartitions(list.memberId, ring, replication, skipsRepair ? new BitSet() : partitions, isWhole -> {
+                .fetchPartitions(list.memberId, ring, replication, skipsRepair ? new BitSet() : some, isWhole -> {
                     boolean isProof = isWhole && list.breaks == breaks && node.ring() == ring;
                     if (isProof) {
                         lacking.forEach(
