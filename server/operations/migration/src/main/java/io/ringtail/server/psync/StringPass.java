@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Reads the value that a large string has at one moment, and sends it. It reads in pages, because a large reply holds up
- * an event loop. Only a string that changes meanwhile is read at once. Confined to the follower's thread.
+ * Reads the value that a large string has at one moment, and sends it. It reads in pages, because a large reply holds
+ * up an event loop. Only a string that changes meanwhile is read at once. Confined to the follower's thread.
  */
 record StringPass(FollowerRun.Tools tools, Answerer server, Key key) {
 
@@ -22,7 +22,8 @@ record StringPass(FollowerRun.Tools tools, Answerer server, Key key) {
         List<Reply> first =
                 server.exchange(List.of(request("PEXPIRETIME", name), request("GETRANGE", name, 0, pageBytes)));
         try (StringBlocks blocks = new StringBlocks(tools.setup())) {
-            boolean isRead = first.getLast() instanceof Reply.Bulk(byte[] page) && page.length > pageBytes
+            boolean isLong = first.getLast() instanceof Reply.Bulk(byte[] page) && page.length > pageBytes;
+            boolean isRead = isLong
                     ? readPages(name, pageBytes, blocks) || take(ask("GET", name), blocks)
                     : take(first.getLast(), blocks);
             if (!isRead || !(first.getFirst() instanceof Reply.Int(long endMillis))) {

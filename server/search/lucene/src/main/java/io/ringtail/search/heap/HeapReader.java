@@ -18,8 +18,8 @@ import org.apache.lucene.index.Terms;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first documents of a {@link HeapIndex}, as a segment. A {@link ParallelLeafReader} of no readers is Lucene's empty
- * segment. It answers for all that these documents lack, such as deletions and caches. Safe for concurrent use.
+ * The first documents of a {@link HeapIndex}, as a segment. A {@link ParallelLeafReader} of no readers is Lucene's
+ * empty segment. It answers for all that these documents lack, such as deletions and caches. Safe for concurrent use.
  */
 final class HeapReader extends ParallelLeafReader {
 
