@@ -26,7 +26,7 @@ public final class Script {
     private Script(byte[] body) {
         text = Strings.of(body, 0, body.length);
         sha = sha(body, 0, body.length);
-        flags = Shebang.isIn(text) ? Shebang.scriptFlags(text) : Set.of();
+        flags = flags(body, 0, body.length);
     }
 
     /**
@@ -38,7 +38,17 @@ public final class Script {
         return new Script(body);
     }
 
-    /** The SHA-1 digest of the bytes, as 40 lower-case digits. */
+    /**
+* The flags of a text, at a cost that does not grow with it.
+*
+* @throws ScriptException if the shebang is malformed
+*/
+public static Set<ScriptFlag> flags(byte[] array, int offset, int size) {
+String start = Strings.of(array, offset, Math.min(size, Shebang.MAX_LINE_BYTES + 1));
+return Shebang.isIn(start) ? Shebang.scriptFlags(start) : Set.of();
+}
+
+/** The SHA-1 digest of the bytes, as 40 lower-case digits. */
     public static String sha(byte[] array, int offset, int size) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-1");

@@ -17,7 +17,7 @@ final class Shebang {
     static final String BAD_NAME = "Library names can only contain letters, numbers, or underscores(_) "
             + "and must be at least one character long";
 
-    private static final int MAX_LINE_BYTES = 4096;
+    static final int MAX_LINE_BYTES = 4096;
 
     private Shebang() {}
 

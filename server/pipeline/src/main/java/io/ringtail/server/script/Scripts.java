@@ -5,6 +5,10 @@ import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.lua.Interpreter;
+import io.ringtail.lua.Script;
+import io.ringtail.lua.ScriptException;
+import io.ringtail.lua.ScriptFlag;
+import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandException;
@@ -15,6 +19,7 @@ import io.ringtail.server.config.Settings;
 import io.ringtail.server.config.SmallFile;
 import io.ringtail.server.session.Session;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -131,7 +136,32 @@ public final class Scripts {
         return !isDenied || (allowsDebug && DEBUG_COMMANDS.contains(command.fullName()));
     }
 
-    /** {@code DEBUG SET-DISABLE-DENY-SCRIPTS}. */
+    /** Whether a request runs a script or a function that is flagged {@code no-writes}. */
+public boolean declaresNoWrites(Command command, Request request) {
+if (!command.has(CommandFlag.SCRIPT)) {
+return false;
+}
+if (command.name().startsWith("fcall")) {
+Libraries.Callable found = libraries.find(nameIn(request));
+return found != null && found.function().flags().contains(ScriptFlag.NO_WRITES);
+}
+if (command.name().startsWith("evalsha")) {
+Script found = cache.find(nameIn(request));
+return found != null && found.flags().contains(ScriptFlag.NO_WRITES);
+}
+try {
+return Script.flags(request.array(), request.offset(1), request.size(1)).contains(ScriptFlag.NO_WRITES);
+} catch (ScriptException e) {
+// The client gets this error when the command runs.
+return false;
+}
+}
+
+private static String nameIn(Request request) {
+return new String(request.array(), request.offset(1), request.size(1), StandardCharsets.UTF_8);
+}
+
+/** {@code DEBUG SET-DISABLE-DENY-SCRIPTS}. */
     public void allowDebug(boolean isSo) {
         allowsDebug = isSo;
     }

@@ -111,6 +111,28 @@ class ClientCommandsTest {
     }
 
     @Test
+    void aPauseOfWritesHoldsOnlyTheScriptsThatMayWrite() throws IOException {
+        String reading = "#!lua flags=no-writes\nreturn redis.call('EXISTS', 'scripted')";
+        String library = "#!lua name=paused\nredis.register_function{function_name='reading', flags={'no-writes'},"
+                + " callback=function() return 7 end}";
+        try (RawClient client = client();
+                RawClient paused = client()) {
+            String digest = client.ask("SCRIPT", "LOAD", reading).substring(1);
+            assertThat(client.ask("FUNCTION", "LOAD", library)).isEqualTo("$paused");
+            assertThat(client.ask("CLIENT", "PAUSE", "60000", "WRITE")).isEqualTo("+OK");
+            paused.send("PING\r\nEVAL \"return redis.call('INCR', 'scripted')\" 0\r\n");
+            assertThat(paused.reply()).isEqualTo("+PONG");
+            assertThat(client.ask("EVAL", reading + " + 2", "0")).isEqualTo(":2");
+            assertThat(client.ask("FCALL", "reading", "0")).isEqualTo(":7");
+            assertThat(client.ask("MULTI")).isEqualTo("+OK");
+            assertThat(client.ask("EVALSHA", digest, "0")).isEqualTo("+QUEUED");
+            assertThat(client.ask("EXEC")).contains(":0");
+            assertThat(client.ask("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+            assertThat(paused.reply()).isEqualTo(":1");
+        }
+    }
+
+    @Test
     void pauseEndsByItself() throws IOException {
         try (RawClient client = client()) {
             client.ask("CLIENT", "PAUSE", "200");

@@ -198,11 +198,20 @@ final class CommandChecks {
     }
 
     private boolean isPaused(Job job) {
-        boolean writes = job.has(CommandFlag.WRITE) || job.has(CommandFlag.DEFINES) || job.has(CommandFlag.PUBLISHES);
+        QueuedTransaction queued = job.queued();
+        boolean writes = queued == null
+                ? mayWrite(job.command(), job.request())
+                : IntStream.range(0, queued.count()).anyMatch(i -> mayWrite(queued.command(i), queued.request(i)));
         return services.pause().holds(writes)
                 && job.origin().heedsPause()
                 && !job.command().has(CommandFlag.NO_AUTH)
                 && !job.command().fullName().startsWith("client|");
+    }
+
+    private boolean mayWrite(Command command, Request request) {
+        return (command.has(CommandFlag.WRITE) && !services.scripts().declaresNoWrites(command, request))
+                || command.has(CommandFlag.DEFINES)
+                || command.has(CommandFlag.PUBLISHES);
     }
 
     private @Nullable String refusalByQuota(Job job) {
