@@ -86,6 +86,26 @@ class SearchRulesTest {
     }
 
     @Test
+    void aSearchWaitsForAReadyReplicaAsLongAsItsOwnTimeoutSays() {
+        try (Stage stage = Stage.withSearch(3)) {
+            assertThat(stage.insist(0, "HSET k n 1")).isEqualTo("1");
+            assertThat(stage.ask(0, CREATE + ";" + SEARCH)).isEqualTo("1 k");
+            stage.lose((_, _, type) -> type == MessageType.CHANGES);
+            var usual = stage.send(0, SEARCH);
+            var longer = stage.send(0, SEARCH + " TIMEOUT 9000");
+            var longest = stage.send(0, SEARCH + " TIMEOUT 100000");
+            stage.pass(8_000);
+            assertThat(usual.getNow("")).contains("cannot be searched yet");
+            assertThat(longer).isNotDone();
+            stage.pass(4_000);
+            assertThat(longer.getNow("")).contains("cannot be searched yet");
+            stage.lose((_, _, _) -> false);
+            stage.passUntil(longest::isDone);
+            assertThat(longest).isCompletedWithValue("1 k");
+        }
+    }
+
+    @Test
     void afterACrashANewFieldNeverAnswersForAPartOfTheKeys() {
         try (Stage stage = Stage.withSearch(1)) {
             int keys = 3_000;

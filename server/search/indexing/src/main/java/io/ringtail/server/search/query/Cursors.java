@@ -1,6 +1,5 @@
 package io.ringtail.server.search.query;
 
-import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.protocol.ReplyWriter;
@@ -29,18 +28,14 @@ final class Cursors {
 
     private final Searches searches;
 
-    private final long selfId;
     private final Loop loop;
-    private final MemoryBudget memory;
 
     /** A cursor that is being read is taken out meanwhile. */
     private final Map<Long, Cursor> open = new ConcurrentHashMap<>();
 
     Cursors(Searches searches) {
         this.searches = searches;
-        selfId = searches.links.node().selfId();
         loop = searches.links.loop();
-        memory = searches.threads.memory();
     }
 
     static boolean mayBeAt(long id, long memberId) {
@@ -64,7 +59,7 @@ final class Cursors {
         }
         long id;
         do {
-            id = (selfId & ((1L << NODE_BITS) - 1)) << RANDOM_BITS
+            id = (searches.links.node().selfId() & ((1L << NODE_BITS) - 1)) << RANDOM_BITS
                     | ThreadLocalRandom.current().nextLong(1, 1L << RANDOM_BITS);
         } while (open.containsKey(id));
         new Cursor(id, request, index, rows).read(0, request.protocolVersion(), reply);
@@ -142,7 +137,7 @@ final class Cursors {
             long wordBytes =
                     request.words().stream().mapToLong(word -> word.length).sum();
             long bytes = isHeld ? rows.bytes() + wordBytes : 0;
-            memory.add(bytes - countedBytes);
+            searches.threads.memory.add(bytes - countedBytes);
             countedBytes = bytes;
         }
     }

@@ -24,7 +24,7 @@ public final class QueryThreads {
 
     private final Executor executor;
     private final Loop clock;
-    private final MemoryBudget memory;
+    final MemoryBudget memory;
     private final LongSupplier usualTimeoutMillis;
     private volatile boolean isStopped;
 
@@ -67,10 +67,6 @@ public final class QueryThreads {
 
     public void stop() {
         isStopped = true;
-    }
-
-    MemoryBudget memory() {
-        return memory;
     }
 
     /** The time of one request at one node, and its part of the memory of clients. Confined to its thread. */

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If several replicas must score words, they are asked twice: for their statistics, and then with the sums.
  */
 final class ScatterGather {
-    private static final long PATIENCE_NANOS = 5_000_000_000L;
+    private static final long PATIENCE_MILLIS = 5_000;
     private static final int PAUSE_MILLIS_MAX = 50;
 
     /**
@@ -143,7 +144,7 @@ final class ScatterGather {
         }
         Map<Long, BitSet> shares = assign(placement, missing);
         if (!missing.isEmpty()) {
-            startOver(current.index);
+            startOver(current);
             return;
         }
         awaited = shares.size();
@@ -195,13 +196,11 @@ final class ScatterGather {
     private List<Integer> nearestFirst(Ring ring) {
         int count = ring.topology().members().size();
         int self = Math.max(0, ring.topology().indexOf(node.selfId()));
-        List<Integer> members = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            members.add((self + i) % count);
-        }
-        members.sort(Comparator.comparing(
-                member -> ring.datacenters().of(member) != ring.datacenters().of(self)));
-        return members;
+        return IntStream.range(self, self + count)
+                .mapToObj(i -> i % count)
+                .sorted(Comparator.comparing(member ->
+                        ring.datacenters().of(member) != ring.datacenters().of(self)))
+                .toList();
     }
 
     private void take(long memberId, Share share, Outcome outcome) {
@@ -232,24 +231,37 @@ final class ScatterGather {
     }
 
     /** No replica is left to ask for some partition. */
-    private void startOver(SearchIndex index) {
+    private void startOver(ParsedRequest current) {
         Share.Refused last = mildest;
         refused.clear();
         mildest = null;
-        boolean isYoung = Math.abs(node.clock().nowMillis() - index.entry().definedMillis()) < YOUNG_MILLIS;
-        if (last != null && last.reason() == Reason.BUILDING && !mayBeUnfinished && !isYoung) {
-            mayBeUnfinished = true;
-            beginRound();
-        } else if (last == null || last.reason() == Reason.UNAVAILABLE) {
+        long waitedMillis = (searches.links.loop().nanoTime() - startNanos) / 1_000_000;
+        long ageMillis = node.clock().nowMillis() - current.index.entry().definedMillis();
+        if (last == null || last.reason() == Reason.UNAVAILABLE) {
             fail("NOREPLICAS the index cannot be searched: "
                     + (last == null ? "no replica of some keys can be reached" : last.why()));
-        } else if (searches.links.loop().nanoTime() - startNanos > PATIENCE_NANOS) {
-            fail((last.reason() == Reason.BUILDING ? "LOADING" : "TRYAGAIN") + " the index cannot be searched yet: "
-                    + last.why());
+        } else if (last.reason() == Reason.BUILDING && !mayBeUnfinished && Math.abs(ageMillis) >= YOUNG_MILLIS) {
+            mayBeUnfinished = true;
+            beginRound();
+        } else if (waitedMillis <= PATIENCE_MILLIS) {
+            pause();
         } else {
-            mayBeUnfinished = false;
-            searches.links.loop().schedule(this::beginRound, Math.min(++pauses, PAUSE_MILLIS_MAX));
+            searches.threads.run(() -> pauseIfPatient(current.inquiry(), waitedMillis, last), this::fail);
         }
+    }
+
+    /** On a query thread, because only there is the request parsed for its own {@code TIMEOUT}. */
+    private void pauseIfPatient(Inquiry inquiry, long waitedMillis, Share.Refused last) {
+        if (waitedMillis >= Math.min(inquiry.timeoutMillis(), QueryThreads.TIMEOUT_MILLIS_MAX)) {
+            String code = last.reason() == Reason.BUILDING ? "LOADING" : "TRYAGAIN";
+            throw new SearchException(code + " the index cannot be searched yet: " + last.why());
+        }
+        searches.links.loop().execute(this::pause);
+    }
+
+    private void pause() {
+        mayBeUnfinished = false;
+        searches.links.loop().schedule(this::beginRound, Math.min(++pauses, PAUSE_MILLIS_MAX));
     }
 
     /** On a query thread. */

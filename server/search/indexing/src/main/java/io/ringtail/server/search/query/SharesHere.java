@@ -169,8 +169,8 @@ public record SharesHere(
                 work.requireWholeKeys(work.index.partialKeys().count());
                 return inquiry.answer(snapshot, scope);
             });
-            if (answer.length > threads.memory().valueBytesMax()) {
-                return new Share.Failed(threads.memory().refusal(answer.length));
+            if (answer.length > threads.memory.valueBytesMax()) {
+                return new Share.Failed(threads.memory.refusal(answer.length));
             }
 
             return isOvertaken(ready, work) ? share.refused(Reason.BUSY, CHANGING) : new Share.Answered(answer);
