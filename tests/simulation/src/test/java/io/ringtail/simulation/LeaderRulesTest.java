@@ -24,12 +24,12 @@ class LeaderRulesTest {
     @ParameterizedTest
     @CsvSource({
         "NO_LEADERS, 9002",
-        "BLIND_WRITE_UNLED, 9003",
+        "BLIND_WRITE_UNLED, 1",
         "END_NOT_WRITTEN, 14",
         "MOMENT_UNCHECKED, 6",
         "LEADER_READS_ALONE, 10",
-        "OLD_TERM_ACCEPTED, 62",
-        "STORED_BEFORE_COMMITTED, 18",
+        "OLD_TERM_ACCEPTED, 63",
+        "STORED_BEFORE_COMMITTED, 48",
         "UNKNOWN_WRITE_REPEATED, 31"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
