@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a benchmark as a child process, which ends when this process is stopped or the caller interrupted. Stateless. */
+/** Runs a benchmark as a child process, which ends with this process or at an interrupt. Stateless. */
 final class BenchmarkProcess {
     /** For a benchmark to stop its servers and delete their data. */
     private static final long STOP_SECONDS_MAX = 20;

@@ -39,16 +39,16 @@ public final class Script {
     }
 
     /**
-* The flags of a text, at a cost that does not grow with it.
-*
-* @throws ScriptException if the shebang is malformed
-*/
-public static Set<ScriptFlag> flags(byte[] array, int offset, int size) {
-String start = Strings.of(array, offset, Math.min(size, Shebang.MAX_LINE_BYTES + 1));
-return Shebang.isIn(start) ? Shebang.scriptFlags(start) : Set.of();
-}
+     * The flags of a text, at a cost that does not grow with it.
+     *
+     * @throws ScriptException if the shebang is malformed
+     */
+    public static Set<ScriptFlag> flags(byte[] array, int offset, int size) {
+        String start = Strings.of(array, offset, Math.min(size, Shebang.MAX_LINE_BYTES + 1));
+        return Shebang.isIn(start) ? Shebang.scriptFlags(start) : Set.of();
+    }
 
-/** The SHA-1 digest of the bytes, as 40 lower-case digits. */
+    /** The SHA-1 digest of the bytes, as 40 lower-case digits. */
     public static String sha(byte[] array, int offset, int size) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-1");

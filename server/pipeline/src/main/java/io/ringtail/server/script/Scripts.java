@@ -137,31 +137,31 @@ public final class Scripts {
     }
 
     /** Whether a request runs a script or a function that is flagged {@code no-writes}. */
-public boolean declaresNoWrites(Command command, Request request) {
-if (!command.has(CommandFlag.SCRIPT)) {
-return false;
-}
-if (command.name().startsWith("fcall")) {
-Libraries.Callable found = libraries.find(nameIn(request));
-return found != null && found.function().flags().contains(ScriptFlag.NO_WRITES);
-}
-if (command.name().startsWith("evalsha")) {
-Script found = cache.find(nameIn(request));
-return found != null && found.flags().contains(ScriptFlag.NO_WRITES);
-}
-try {
-return Script.flags(request.array(), request.offset(1), request.size(1)).contains(ScriptFlag.NO_WRITES);
-} catch (ScriptException e) {
-// The client gets this error when the command runs.
-return false;
-}
-}
+    public boolean declaresNoWrites(Command command, Request request) {
+        if (!command.has(CommandFlag.SCRIPT) || request.size(1) > CODE_BYTES_MAX) {
+            return false;
+        }
+        if (command.name().startsWith("fcall")) {
+            Libraries.Callable found = libraries.find(nameIn(request));
+            return found != null && found.function().flags().contains(ScriptFlag.NO_WRITES);
+        }
+        if (command.name().startsWith("evalsha")) {
+            Script found = cache.find(nameIn(request));
+            return found != null && found.flags().contains(ScriptFlag.NO_WRITES);
+        }
+        try {
+            return Script.flags(request.array(), request.offset(1), request.size(1)).contains(ScriptFlag.NO_WRITES);
+        } catch (ScriptException e) {
+            // The client gets this error when the command runs.
+            return false;
+        }
+    }
 
-private static String nameIn(Request request) {
-return new String(request.array(), request.offset(1), request.size(1), StandardCharsets.UTF_8);
-}
+    private static String nameIn(Request request) {
+        return new String(request.array(), request.offset(1), request.size(1), StandardCharsets.UTF_8);
+    }
 
-/** {@code DEBUG SET-DISABLE-DENY-SCRIPTS}. */
+    /** {@code DEBUG SET-DISABLE-DENY-SCRIPTS}. */
     public void allowDebug(boolean isSo) {
         allowsDebug = isSo;
     }

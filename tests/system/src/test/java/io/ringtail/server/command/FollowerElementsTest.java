@@ -237,8 +237,9 @@ class FollowerElementsTest {
                 await(
                         theirs,
                         "EVAL_RO"
-                            + " return{redis.call('getrange','k',0,0)==ARGV[1]or#redis.call('keys','ringtail-staging-*')>0}"
-                            + " 0 "
+                                + " return{redis.call('getrange','k',0,0)==ARGV[1]"
+                                + "or#redis.call('keys','ringtail-staging-*')>0}"
+                                + " 0 "
                                 + fill,
                         ":1");
                 assertThat(theirs.ask("EVAL_RO"

@@ -42,7 +42,7 @@ interface PositionSource {
         };
     }
 
-    /** A group in which {@code needed} sources must match: one of alternatives, and all of a conjunction */
+    /** A group in which {@code needed} sources must match: one of alternatives, and all of a conjunction. */
     static PositionSource ofGroup(List<PositionSource> sources, int needed, @Nullable Proximity proximity) {
         return (segment, allowance) -> {
             List<Cursor> cursors = openAll(sources, segment, allowance);
