@@ -111,6 +111,8 @@ final class RandomCommands {
             case "newid" -> (lastId += random.nextInt(2)) + oneOf("", "-*", "-*", "-2");
             case "id" -> Math.max(0, lastId - random.nextInt(25)) + oneOf("", "-0", "-1");
             case "idbound" -> oneOf("-", "+", argument("id"), "(" + argument("id"));
+            // Such a stream gets its ids from the clock. No other key may get one, because theirs are compared.
+            case "once" -> name(kind);
             default -> random.nextInt(200) == 0 ? argument("key") : name(kind);
         };
     }

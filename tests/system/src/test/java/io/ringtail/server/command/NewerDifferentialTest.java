@@ -71,8 +71,10 @@ class NewerDifferentialTest {
                 first.ask("HELLO " + protocol);
                 last.ask("HELLO " + protocol);
                 for (int done = 0; done < COMMANDS / 2 && differences.size() < 10; done += BATCH) {
-                    List<List<String>> requests =
-                            Stream.generate(commands::next).limit(BATCH).toList();
+                    List<List<String>> requests = Stream.generate(commands::next)
+                            .filter(NewerDifferentialTest::hasNoEmptyValue)
+                            .limit(BATCH)
+                            .toList();
                     compare(server, reference, random.nextBoolean() ? first : last, requests);
                 }
             }
@@ -80,6 +82,11 @@ class NewerDifferentialTest {
         assertThat(String.join("\n", differences.values()))
                 .as("differences with seed " + seed)
                 .isEmpty();
+    }
+
+    /** Both references refuse to sort an empty string as a number. Ringtail takes it for 0, as Redis 7 does. */
+    private static boolean hasNoEmptyValue(List<String> request) {
+        return !request.contains("");
     }
 
     private static LocalCluster cluster(int nodeCount) throws IOException {

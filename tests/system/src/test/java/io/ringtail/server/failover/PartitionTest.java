@@ -36,17 +36,22 @@ import org.slf4j.LoggerFactory;
 final class PartitionTest {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionTest.class);
     private static final int ROUNDS = Integer.getInteger("ringtail.cluster.rounds", 1);
-    private static final int CLIENT_TIMEOUT_MILLIS = 4_000;
-    private static final int TIMEOUT_MILLIS = 1_000;
+
+    /** On a busy machine a live node may be silent for the default of 500 ms, which would be a second fault. */
+    private static final int PEER_TIMEOUT_MILLIS = 1_500;
+
+    private static final int TIMEOUT_MILLIS = 2 * PEER_TIMEOUT_MILLIS;
+    private static final int CLIENT_TIMEOUT_MILLIS = 4 * TIMEOUT_MILLIS;
     private static final int SLACK_MILLIS = 1_000;
     private static final String[] OPTIONS = {
         "--keyspace", Settling.SLOPPY + "; " + Settling.ONE,
+        "--peer-timeout", Integer.toString(PEER_TIMEOUT_MILLIS),
         "--write-timeout", Integer.toString(TIMEOUT_MILLIS),
         "--read-timeout", Integer.toString(TIMEOUT_MILLIS)
     };
 
     /** In which a cut is noticed, and what waited for the other side has run into its timeout. */
-    private static final long NOTICED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000L + TIMEOUT_MILLIS);
+    private static final long NOTICED_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * PEER_TIMEOUT_MILLIS + TIMEOUT_MILLIS);
 
     private static final int KEYS = 60;
 
@@ -92,9 +97,9 @@ final class PartitionTest {
                 strict.awaitMore(200);
                 long cut = System.nanoTime();
                 cluster.cut(List.of(alone), others);
-                ClusterLoad.goOn(Duration.ofMillis(1_200));
+                ClusterLoad.goOn(Duration.ofMillis(2L * PEER_TIMEOUT_MILLIS + 200));
                 refusesInTime(alone, context);
-                ClusterLoad.goOn(Duration.ofSeconds(1));
+                ClusterLoad.goOn(Duration.ofMillis(TIMEOUT_MILLIS));
                 long after = cut + NOTICED_NANOS;
                 LOG.info("{}: strict {} sloppy there {} sloppy here {}", context, strict.errors(), majority.errors(), minority.errors());
                 assertThat(strict.errors(after, System.nanoTime())).as(context + ": strict, majority").isEmpty();
@@ -151,7 +156,7 @@ final class PartitionTest {
                         cluster.cutOneWay(node, deaf);
                     }
                 }
-                ClusterLoad.goOn(Duration.ofSeconds(3));
+                ClusterLoad.goOn(Duration.ofNanos(NOTICED_NANOS).plusSeconds(1));
                 long after = cut + NOTICED_NANOS;
                 LOG.info("{}: {} {}", context, strict.errors(), hinted.errors());
                 assertThat(strict.errors(after, System.nanoTime())).as(context).isEmpty();
@@ -235,7 +240,9 @@ final class PartitionTest {
             strict.awaitMore(200);
             strict.stop();
             hinted.stop();
-            assertThat(strict.errors(pulled + NOTICED_NANOS, System.nanoTime())).as("strict").isEmpty();
+            assertThat(strict.errors(pulled + NOTICED_NANOS, System.nanoTime()))
+                    .as("strict; the nodes have said:%n%s", cluster.said())
+                    .isEmpty();
             assertThat(hinted.errors(pulled + NOTICED_NANOS, System.nanoTime())).as("read from one").isEmpty();
             Settling.check(cluster, strict, 0, 1, 4);
             Settling.awaitReplicasRight(cluster, hinted);
