@@ -6,18 +6,24 @@ import static io.ringtail.cluster.message.MessageType.PROPOSE;
 import static io.ringtail.cluster.message.MessageType.READ;
 import static io.ringtail.cluster.message.MessageType.STAMPS;
 import static io.ringtail.cluster.message.MessageType.WRITE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
+import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of the stamps is needed: a story ends badly without it. All slots are in sync, and node A leads. */
 final class StampRulesTest {
@@ -133,6 +139,51 @@ final class StampRulesTest {
 
         assertThat(reply).isEqualTo("2");
         assertThat(sent).contains(PROPOSE).doesNotContain(COMPARE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void slotsStayInSyncThroughAClearing(int nodes) {
+        try (Stage stage = new Stage(Set.of(), nodes)) {
+            String key = stage.keysLedBy(A).getFirst();
+            set(stage, A, key);
+            stage.awaitSync();
+            List<MessageType> sent = new ArrayList<>();
+            stage.lose((from, to, type) -> !sent.add(type));
+            assertThat(stage.ask(B, "FLUSHDB;INCR " + key)).isEqualTo("1");
+            stage.pass(1000);
+            for (int node = 0; node < nodes; node++) {
+                assertThat(stage.ask(node, "GET " + key)).isEqualTo("1");
+            }
+            assertThat(sent).contains(MessageType.CLEAR).doesNotContain(COMPARE, READ);
+        }
+    }
+
+    @Test
+    void aClearingGivesItsSlotsAnotherBase() {
+        needs(Flaw.CLEARING_KEEPS_BASE, "nil", "1", (stage, keys) -> {
+            set(stage, A, keys.getFirst());
+            stage.pass(30);
+            stage.lose((from, to, type) -> to == C && (type == PROPOSE || type == MessageType.CLEAR));
+            assertThat(stage.ask(A, "FLUSHDB")).isEqualTo("OK");
+            return stage.ask(C, "GET " + keys.getFirst());
+        });
+    }
+
+    /** The followers would refuse what it reads alone, but a later leader may commit its entry without asking them. */
+    @Test
+    void aLeaderThatHasMissedAClearingGivesUpItsStamps() {
+        needs(Flaw.MISSED_CLEARING_KEEPS_TRUST, "given up", "kept", (stage, keys) -> {
+            Key key = new Key().set(0, keys.getFirst().getBytes(UTF_8));
+            SlotStamp stamp = Objects.requireNonNull(
+                    stage.node(A).leadership().stamps.layout().of(key));
+            long base = stamp.base();
+            stage.lose(
+                    (from, to, type) -> type == COMPARE || (to == A && (type == PROPOSE || type == MessageType.CLEAR)));
+            assertThat(stage.ask(B, "FLUSHDB")).isEqualTo("OK");
+            stage.pass(5);
+            return stamp.knows(base) ? "kept" : "given up";
+        });
     }
 
     @Test

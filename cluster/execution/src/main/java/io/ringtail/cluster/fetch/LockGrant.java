@@ -2,6 +2,7 @@ package io.ringtail.cluster.fetch;
 
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.stamp.Stamp;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Slot locks that a command borrows from one member, which may be this node. Confined to the command's loop. */
@@ -47,4 +48,10 @@ public interface LockGrant {
 
     /** Gives the locks back, or stops waiting for them. Called once in any case. */
     void end(Outcome outcome);
+
+    /** All that a database has held through a hybrid time is void. */
+    record Floor(int database, long hlc) {}
+
+    /** In place of {@link #end}: a majority has stored an entry that has raised these floors, and changed nothing else. */
+    void endCleared(List<Floor> floors);
 }

@@ -3,6 +3,7 @@ package io.ringtail.cluster.node;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.LockGrant;
 import io.ringtail.cluster.fetch.LockGrant.Outcome;
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.lock.SlotLocks.Grant;
 import io.ringtail.cluster.message.MessageReader;
@@ -41,6 +42,7 @@ final class LentLocks {
     private static final int END = 2;
     private static final int END_IN_DOUBT = 3;
     private static final int END_STAMPED = 4;
+    private static final int END_CLEARED = 5;
     private static final int GRANTS_MAX = 1 << 18;
     private static final int LOOK_MILLIS = 50;
 
@@ -160,6 +162,15 @@ final class LentLocks {
             }
         }
 
+        @Override
+        public void endCleared(List<Floor> floors) {
+            MessageWriter out = begin(END_CLEARED);
+            floors.forEach(floor -> out.writeByte(floor.database()).writeLong(floor.hlc()));
+            if (links.calls().version(memberId) < ProtocolVersion.DERIVED_BASES || !links.calls().tell(memberId, out)) {
+                end(Outcome.UNSTAMPED);
+            }
+        }
+
         private MessageWriter endMessage(Outcome outcome) {
             if (outcome == Outcome.IN_DOUBT) {
                 return begin(END_IN_DOUBT);
@@ -184,7 +195,7 @@ final class LentLocks {
     // ---- the lender
 
     private void request(ReplyPath from, long id, MessageReader in) {
-        int operation = in.readVarint(END_STAMPED);
+        int operation = in.readVarint(END_CLEARED);
         Name name = new Name(from, in.readLong());
         boolean isSound = followsClock(in.readLong());
         if (operation >= END) {
@@ -193,6 +204,9 @@ final class LentLocks {
                 ended.used.set(in.readVarint(ended.terms.length - 1));
             }
             Outcome told = operation == END ? Outcome.UNSTAMPED : Outcome.STAMPED;
+            while (operation == END_CLEARED && in.remaining() > 0) {
+                told = hasStored(new LockGrant.Floor(in.readByte(), in.readLong())) ? told : Outcome.UNSTAMPED;
+            }
             end(name, isSound && operation != END_IN_DOUBT ? told : Outcome.IN_DOUBT);
             return;
         }
@@ -216,11 +230,21 @@ final class LentLocks {
         }
     }
 
+    /** A clearing has no stamp, so only the store tells whether this node has missed it. */
+    private boolean hasStored(LockGrant.Floor floor) {
+        return Long.compareUnsigned(local.store.floor(floor.database()), floor.hlc()) >= 0
+                || local.has(Flaw.MISSED_CLEARING_KEEPS_TRUST);
+    }
+
     private void answer(ReplyPath to, long id, Lent grant, boolean isGranted) {
         Calls.beginReply(message, MessageType.LOCK_REPLY, id).writeLong(node.clock().nowHlc()).writeBoolean(isGranted);
-        Arrays.stream(grant.terms).forEach(message::writeLong);
+        for (long term : grant.terms) {
+            message.writeLong(term);
+        }
         if (to.version() >= ProtocolVersion.STAMPS) {
-            Arrays.stream(grant.stamps).forEach(stamp -> stamp.write(message));
+            for (Stamp stamp : grant.stamps) {
+                stamp.write(message);
+            }
         }
         to.send(message.bytes(), 0, message.size());
     }
@@ -334,6 +358,11 @@ final class LentLocks {
                 isTold = true;
                 told.accept(this, false);
             }
+        }
+
+        @Override
+        public void endCleared(List<Floor> floors) {
+            end(floors.stream().allMatch(LentLocks.this::hasStored) ? Outcome.STAMPED : Outcome.UNSTAMPED);
         }
 
         private void count(int request, Outcome outcome) {

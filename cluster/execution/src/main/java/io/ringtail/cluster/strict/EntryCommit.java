@@ -32,11 +32,11 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.WriteKind;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +63,7 @@ public final class EntryCommit implements ChangeSink {
     private final Leaders leaders;
     private final LocalShards local;
     private final Quorums quorums;
+    private final List<LockGrant.Floor> draftedFloors = new ArrayList<>();
 
     private @Nullable Draft draft;
 
@@ -190,7 +191,12 @@ public final class EntryCommit implements ChangeSink {
         // The client has writes under way from now on, or it would forget their keys.
         ending.group.began();
         try {
+            int changeCount = changes.count();
+            draftedFloors.clear();
             changes.commit(this);
+            if (draftedFloors.size() == changeCount) {
+                ending.onlyRaises(draftedFloors);
+            }
             while (laterSlots.hasNext()) {
                 draftNextSlot(entry);
             }
@@ -211,9 +217,9 @@ public final class EntryCommit implements ChangeSink {
     }
 
     private Draft draftBySlot(EntryEnding ending) {
-        HeldLocks.Led last = context.client().locks.led();
-        laterSlots =
-                Stream.concat(ending.passed.stream(), Stream.of(last)).toList().iterator();
+        List<HeldLocks.Led> all = new ArrayList<>(ending.passed);
+        all.add(context.client().locks.led());
+        laterSlots = all.iterator();
         Draft entries = leaders.proposer.draft(local.shards(), context.client().writeLevel());
         draftedSlot = laterSlots.next();
         entries.fence(draftedSlot.shard(), draftedSlot.term());
@@ -365,6 +371,7 @@ public final class EntryCommit implements ChangeSink {
     public void clear(int database, long hlc) {
         if (chunks == null) {
             Objects.requireNonNull(draft).clear(database, hlc);
+            draftedFloors.add(new LockGrant.Floor(database, hlc));
         } else {
             chunks.clear(database, hlc);
         }

@@ -27,6 +27,9 @@ final class EntryEnding implements EntryListener {
     private final Leaders leaders;
     private final LocalShards local;
 
+    /** Empty unless the entry only clears databases. */
+    private List<LockGrant.Floor> floors = List.of();
+
     private boolean hasWritten;
     private boolean goesToNextLeader;
     private final int replyIndex;
@@ -56,6 +59,10 @@ final class EntryEnding implements EntryListener {
 
     void writesDirectly() {
         hasWritten = true;
+    }
+
+    void onlyRaises(List<LockGrant.Floor> raised) {
+        floors = List.copyOf(raised);
     }
 
     boolean isOver() {
@@ -165,7 +172,9 @@ final class EntryEnding implements EntryListener {
         if (shard != null) {
             ofChanges.release(local, shard.id, term, slot);
         }
-        if (borrowed != null) {
+        if (borrowed != null && fate == Fate.STORED && !floors.isEmpty()) {
+            borrowed.asked.forEach(grant -> grant.endCleared(floors));
+        } else if (borrowed != null) {
             borrowed.end(
                     switch (fate) {
                         case APPLIED -> hasWritten ? LockGrant.Outcome.UNSTAMPED : LockGrant.Outcome.STAMPED;

@@ -163,6 +163,10 @@ public enum Flaw {
 
     /** A record that comes in no proposal leaves its slot in sync. */
     STRAY_KEEPS_SYNC,
+    /** A replica that has taken a clearing keeps the stamp of those that have not. */
+    CLEARING_KEEPS_BASE,
+    /** A leader reads its own store although that lacks the clearing of a borrower. */
+    MISSED_CLEARING_KEEPS_TRUST,
 
     /** A follower takes its leader's stamp without comparing the records. */
     SYNC_UNCOMPARED,

@@ -137,6 +137,9 @@ public final class ProtocolVersion {
     /** From which on a node answers {@code RT.ELEMENTS}, and pauses its writers for a switch-over. */
     public static final int ELEMENT_RANGES = 14;
 
+    /** From which on slots stay in sync through a clearing. */
+    public static final int DERIVED_BASES = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.stamp;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.message.Digest;
 import io.ringtail.engine.record.HashSlot;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *       else, other than the strays, and records of the counts up to {@code due}.
  *   <li>So the slot is <i>in sync</i> if it has the founding, no gap, no stray, and nothing is due.
  *   <li>No two proposals that are ever stored have the same stamp: only a base's founder gives out counts, or a later
- *       leader whose stamp a majority has confirmed.
+ *       leader whose stamp a majority has confirmed. A base that a clearing derives has the founder of the base before it.
  * </ol>
  */
 public final class SlotStamp {
@@ -128,6 +129,23 @@ public final class SlotStamp {
         changed();
     }
 
+    /**
+     * The store has taken a clearing. Replicas that take it at one stamp still hold the same records. So each derives
+     * the same new base, and they stay in sync without a comparison.
+     *
+     * @param clearing a hash of its database and its time
+     */
+    synchronized void cleared(long clearing) {
+        long derived = Digest.mix(Digest.mix(base, clearing), through);
+        boolean hasProposalUnderWay = issuingTerm != 0 && issued > through;
+        if (readableCount == NOT_IN_SYNC || hasProposalUnderWay || derived == 0) {
+            forgetFounding();
+        } else if (!keeper.has(Flaw.CLEARING_KEEPS_BASE)) {
+            base = derived;
+        }
+        changed();
+    }
+
     /** This node is no replica of the slot now, or is being handed it. What it knew of the counts is outdated. */
     synchronized void reset() {
         beginRun(0, 1);
@@ -174,7 +192,13 @@ public final class SlotStamp {
     }
 
     /** Whether this node has stored nothing that a replica in sync at a stamp lacks. */
-    public synchronized boolean confirms(long ofBase, int count) {
+    public boolean confirms(long ofBase, int count) {
+        // Without the monitor, the processor fetches the stamps of several questions at once.
+        return (base == ofBase && readableCount == count && count != NOT_IN_SYNC && base == ofBase)
+                || hasNothingBeyond(ofBase, count);
+    }
+
+    private synchronized boolean hasNothingBeyond(long ofBase, int count) {
         return isNamed() && base == ofBase && (highest() <= count || keeper.has(Flaw.STAMP_UNCONFIRMED));
     }
 

@@ -157,7 +157,8 @@ public final class Stamps {
 
         @Override
         public void cleared(int database) {
-            layout().forEach(SlotStamp::lose);
+            long clearing = Digest.mix(Digest.mix(0, store.floor(database)), database);
+            layout().forEach(stamp -> stamp.cleared(clearing));
         }
     }
 }
