@@ -196,6 +196,7 @@ public final class ChainHandle {
         if (isOverdrawn()) {
             residents().owned.overdraws(of);
         }
+        of.readCount = of.chainBytes == chain.bytes() ? of.readCount + (isLed ? 1 : 0) : 0;
         of.chainBytes = chain.bytes();
         if (isLed) {
             of.usedNanos = residents().host.nanos();

@@ -34,6 +34,12 @@ public record ChainLimits(
     /** A tombstone takes a replica as long as so many bytes of a page. */
     private static final int TOMBSTONE_BYTES = 256;
 
+    /** A read at the leader costs the cluster as much as so many bytes of a checkpoint. */
+    private static final int READ_BYTES = 1024;
+
+    /** Fewer reads in a row do not show that the writes have ended. */
+    private static final int READS_MIN = 64;
+
     static ChainLimits usual(long budgetBytes) {
         int dueBytesMax = (int) Math.min(32 << 20, budgetBytes / 4);
         return new ChainLimits(64 << 10, 16 << 10, dueBytesMax, budgetBytes / 2, 512 << 10, 128 << 10, 16_384);
@@ -59,7 +65,15 @@ public record ChainLimits(
         return chainBytes >= Math.clamp(2 * changedBytes, dueBytesMin, dueBytesMax) || changedBytes >= changedBytesMax;
     }
 
-    /** The same for a tree that is idle or is being evicted. */
+    /**
+     * Other replicas send the reads of a long chain to the leader, and those keep the tree from being idle. So a checkpoint is also due when such reads
+     * have cost about as much as it would.
+     */
+    boolean isDueForReaders(int chainBytes, ResidentTree tree, int readCount) {
+        return chainBytes > shortBytes && readCount >= READS_MIN + tree.changedBytes() / READ_BYTES;
+    }
+
+    /** {@link #isDue} for a tree that is idle or is being evicted. */
     boolean isDueAtRest(int chainBytes, ResidentTree tree) {
         return chainBytes >= dueBytesMin || (chainBytes > 0 && tree.changedLeafCount() >= REPLAYED_LEAVES_MAX);
     }

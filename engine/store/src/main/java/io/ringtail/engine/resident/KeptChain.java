@@ -33,6 +33,9 @@ public final class KeptChain extends Resident {
     /** Of the chain, when a command last saw it. */
     int chainBytes;
 
+    /** How often it has been used under the lock since its chain last grew. */
+    int readCount;
+
     long usedNanos;
 
     /** When a checkpoint was asked for last; null if none was since the last one. */

@@ -40,7 +40,9 @@ final class OwnedChains {
         if (hasPagesToFree) {
             // No mark is as early as this, so no new checkpoint follows.
             want(kept, 0);
-        } else if (kept.checkpoint != null || limits.isDue(kept.chainBytes, kept.tree)) {
+        } else if (kept.checkpoint != null
+                || limits.isDue(kept.chainBytes, kept.tree)
+                || limits.isDueForReaders(kept.chainBytes, kept.tree, kept.readCount)) {
             want(kept);
         }
     }

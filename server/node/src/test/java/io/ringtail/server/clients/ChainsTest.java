@@ -13,6 +13,7 @@ import io.ringtail.server.process.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -112,6 +113,25 @@ final class ChainsTest {
     private static List<Object> length(Transaction transaction) {
         transaction.llen("watched");
         return transaction.exec();
+    }
+
+    @Test
+    void aLongChainThatIsOnlyReadGetsACheckpoint() {
+        pushElements("loaded", 48);
+        checkpoint("loaded");
+        client.rpush("loaded", Collections.nCopies(1000, "-".repeat(100)).toArray(String[]::new));
+        cluster.await(
+                "a long chain", () -> TreeHeader.chain(header(0, "loaded")).bytes() > 64 << 10);
+        try (Jedis second = connect(1);
+                Jedis third = connect(2)) {
+            cluster.await("a checkpoint", () -> {
+                for (int i = 0; i < 50; i++) {
+                    assertThat(second.llen("loaded")).isEqualTo(1048);
+                    assertThat(third.llen("loaded")).isEqualTo(1048);
+                }
+                return TreeHeader.chain(header(0, "loaded")).isEmpty();
+            });
+        }
     }
 
     @Test
