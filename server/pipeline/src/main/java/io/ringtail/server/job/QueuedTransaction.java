@@ -71,7 +71,8 @@ public final class QueuedTransaction {
     }
 
     public static boolean isLongRead(Command command) {
-        return command.has(CommandFlag.WORKER) && command.has(CommandFlag.READONLY);
+        return command.has(CommandFlag.COMPUTES)
+                || (command.has(CommandFlag.WORKER) && command.has(CommandFlag.READONLY));
     }
 
     /**

@@ -67,6 +67,8 @@ public enum CommandFlag {
     ALL_DATABASES,
     /** May read or write so many elements that it runs in the background, for longer than any timeout. */
     MAY_TAKE_LONG,
+    /** It may compute for long on what it has read. Transactions and scripts treat it as {@link #WORKER}. */
+    COMPUTES,
     /** Tells of the client's connection, or changes it. Another node that runs a transaction for it has none. */
     CONNECTION,
     /** Stages a message. It follows the client's earlier writes, and waits while other nodes are behind. */

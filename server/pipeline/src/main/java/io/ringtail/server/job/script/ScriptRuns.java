@@ -192,7 +192,7 @@ public final class ScriptRuns {
         @Override
         byte[] carryOut(Command command, Request called, int protocolVersion) {
             quickBudget.countCommand();
-            giveUpIf(command.has(CommandFlag.WORKER) || quickBudget.isSpent(here.call.clockNanos()));
+            giveUpIf(command.has(CommandFlag.WORKER) || command.has(CommandFlag.COMPUTES) || quickBudget.isSpent(here.call.clockNanos()));
             return stage(here, command, called, protocolVersion);
         }
 

@@ -1,6 +1,6 @@
 package io.ringtail.server.command.data;
 
-import static io.ringtail.server.command.CommandFlag.WORKER;
+import static io.ringtail.server.command.CommandFlag.COMPUTES;
 
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
@@ -28,11 +28,14 @@ final class LcsCommands {
 
     private static final CommandException NOT_STRINGS = new CommandException("ERR The specified keys must contain string values");
 
+    /** A table of so many cells takes about a tenth of a millisecond. */
+    private static final int BRIEF_CELLS_MAX = 1 << 15;
+
     private LcsCommands() {}
 
     static void register(CommandTable table) {
         table.addRead("lcs", -3, LcsCommands::lcs)
-                .flags(WORKER)
+                .flags(COMPUTES)
                 .keys(1, 2, 1)
                 .docs(
                         "7.0.0",
@@ -70,7 +73,7 @@ final class LcsCommands {
         for (int i = 1; i <= 2 && call.execution().worksAhead(); i++) {
             boolean ignored = call.data().read(call.key(i), call.record(), ValuePart.WARM);
         }
-        boolean hasEntered = call.execution().enter(Stripes.ALL);
+        boolean hasEntered = call.execution().mayBlock() && call.execution().enter(Stripes.ALL);
         try {
             a = value(call, 1);
             b = value(call, 2);
@@ -81,6 +84,9 @@ final class LcsCommands {
         }
         if ((a.length + 1L) * (b.length + 1L) > call.limits().scratchSizeMax() / 4) {
             throw TOO_LARGE;
+        }
+        if ((a.length + 1L) * (b.length + 1L) > BRIEF_CELLS_MAX) {
+            leaveEventLoop(call);
         }
         Table table = new Table(a, b, !length);
         ReplyWriter reply = call.reply();
@@ -100,9 +106,23 @@ final class LcsCommands {
         }
     }
 
+    /** A read that holds locks in a cluster cannot go to a worker, so it goes to the background. */
+    private static void leaveEventLoop(Call call) {
+        if (!call.execution().mayBlock()) {
+            call.data().takeLong();
+            call.data().bulk().takeLong();
+        }
+    }
+
     private static byte[] value(Call call, int index) {
         Record record = call.record();
-        if (!call.data().read(call.key(index), record)) {
+        ValuePart first = call.execution().mayBlock() ? ValuePart.ALL : call.part().bytes(0, BRIEF_CELLS_MAX);
+        boolean isFound = call.data().read(call.key(index), record, first);
+        if (isFound && record.isPart()) {
+            leaveEventLoop(call);
+            isFound = call.data().read(call.key(index), record);
+        }
+        if (!isFound) {
             return new byte[0];
         }
         if (record.showsCollection()) {
@@ -124,7 +144,7 @@ final class LcsCommands {
             up = new long[keepWay ? (int) (((long) a.length * b.length + 63) / 64) : 0];
             int[] above = new int[b.length + 1];
             int[] row = new int[b.length + 1];
-            for (int i = 1; i <= a.length; i++) {
+            for (int i = 1; i <= a.length && b.length > 0; i++) {
                 byte c = a[i - 1];
                 for (int j = 1; j <= b.length; j++) {
                     if (c == b[j - 1]) {
