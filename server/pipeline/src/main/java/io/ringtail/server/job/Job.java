@@ -16,6 +16,7 @@ import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -387,6 +388,10 @@ public final class Job implements CurrentJob {
 
     public static byte[] nothingReply(int protocolVersion) {
         return (protocolVersion == 3 ? "_\r\n" : "*-1\r\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    public byte[] copyOfReply() {
+        return Arrays.copyOfRange(replyArray, replyOffset, replyOffset + replySize);
     }
 
     public byte[] replyArray() {

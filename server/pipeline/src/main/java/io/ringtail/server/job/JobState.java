@@ -51,12 +51,17 @@ public sealed interface JobState {
     /** Its parts run in its place. */
     record InParts(Parts parts) implements JobState {}
 
-    /**
-     * Its client waits for elements.
-     *
-     * @param isTried whether it has looked, and found none
-     */
-    record Blocked(boolean isTried) implements JobState {}
+    /** Its client waits for elements, unless a first try finds some. */
+    sealed interface Blocked extends JobState {
+        /** It has looked, and found none. */
+        record Tried() implements Blocked {}
+
+        /** The try gets a pipeline of its own. */
+        record Untried() implements Blocked {}
+
+        /** The try follows the earlier jobs of its client in a lane, as any write does. */
+        record TryInLane(ForOwner route) implements Blocked {}
+    }
 
     /** The first job of a group cannot run there, and goes back to its sender. */
     enum HandedBack implements JobState {

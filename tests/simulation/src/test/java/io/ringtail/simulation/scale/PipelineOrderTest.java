@@ -46,6 +46,13 @@ final class PipelineOrderTest {
             "RENAME A B",
             "RPUSH A N",
             "LMOVE A B LEFT RIGHT",
+            "RPUSH A N N",
+            "BLPOP A 0.002",
+            "BRPOP A B 0.002",
+            "BLMOVE A B LEFT RIGHT 0.002",
+            "SORT A STORE B",
+            "BITOP OR A B",
+            "LCS A B",
             "LRANGE A 0 -1");
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.job.BusySlots;
+import io.ringtail.server.job.Footprint;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.JobState.Blocked;
@@ -18,10 +19,11 @@ record ClusterDriver(
     @Override
     public JobState queueAt(Job job, int slot) {
         JobState state = placement.queueAt(job, slot, false);
-        if (state instanceof ForOwner) {
-            local.announce(job);
+        if (!(state instanceof ForOwner leaving)) {
+            return state;
         }
-        return state;
+        local.announce(job);
+        return LocalRuns.mayWait(job) ? new Blocked.TryInLane(leaving) : leaving;
     }
 
     @Override
@@ -35,7 +37,7 @@ record ClusterDriver(
             return local.split(job, reply);
         }
         if (LocalRuns.mayWait(job)) {
-            return job.client().pending.isEmpty() ? new Blocked(false) : Wait.BEHIND;
+            return block(job);
         }
         if (execution.mayBlock()) {
             return local.runHere(job, job.origin(), reply);
@@ -45,6 +47,14 @@ record ClusterDriver(
             routes.noteStall(job);
         }
         return state;
+    }
+
+    private JobState block(Job job) {
+        Footprint footprint = routes.footprint(job, true);
+        if (footprint.mayQueue() && queueAt(job, footprint.slot(0)) instanceof Blocked inLane) {
+            return inLane;
+        }
+        return job.client().pending.isEmpty() ? new Blocked.Untried() : Wait.BEHIND;
     }
 
     /** Whether a job that could run at once would only be overtaken by other jobs of its slot, or wait for them. */

@@ -9,6 +9,7 @@ import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
 import io.ringtail.cluster.route.Trait;
 import io.ringtail.engine.record.Key;
+import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -243,7 +244,22 @@ final class JobRoutes {
     /** Whether the job may use more than the keys that it names. */
     private static boolean reachesEverything(Job job) {
         QueuedTransaction queued = job.queued();
-        return queued == null ? reachesEverything(job.command()) : queued.any(JobRoutes::reachesEverything);
+        if (queued != null) {
+            return queued.any(JobRoutes::reachesEverything);
+        }
+        return job.has(CommandFlag.READS_BY_PATTERN) ? hasStar(job.request()) : reachesEverything(job.command());
+    }
+
+    /** A pattern without a star names no key. */
+    private static boolean hasStar(Request request) {
+        for (int i = 2; i < request.count(); i++) {
+            for (int at = request.offset(i), end = at + request.size(i); at < end; at++) {
+                if (request.array()[at] == '*') {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean reachesEverything(Command command) {
@@ -268,12 +284,14 @@ final class JobRoutes {
             return footprint.begin(Footprint.Reach.NOTHING, Queueing.NEVER);
         }
         plan.keysOf(job);
-        boolean followsAll = mayWait || plan.isEmpty() || followsAll(job);
+        // A read that waits needs no queue, and asks for the last ids of its streams before its first try.
+        boolean readsAside = mayWait && job.isRead();
+        boolean followsAll = readsAside || plan.isEmpty() || followsAll(job);
         Queueing ofWrite = job.command().has(CommandFlag.OVERWRITES) ? Queueing.BEHIND_GROUPED : Queueing.ALWAYS;
         Queueing usual = job.isRead() ? Queueing.BEHIND_OTHERS : ofWrite;
         footprint.begin(
                 followsAll ? Footprint.Reach.EVERYTHING : Footprint.Reach.SLOTS,
-                !mayWait && mayQueue(job) ? usual : Queueing.NEVER);
+                !readsAside && mayQueue(job) ? usual : Queueing.NEVER);
         for (int i = 0; i < plan.size(); i++) {
             footprint.add(plan.get(i).slot());
         }
@@ -291,7 +309,8 @@ final class JobRoutes {
             return isBriefRead(command) || seemsForeign(job);
         }
         // A write of several slots that reads nothing would have to read its keys at the leader.
-        boolean isBlind = command.has(CommandFlag.OVERWRITES) || command.has(CommandFlag.KEYWISE);
+        boolean isBlind = command.has(CommandFlag.OVERWRITES)
+                || (command.has(CommandFlag.KEYWISE) && command.has(CommandFlag.READS_FIRST));
         return command.has(CommandFlag.SCRIPT) || (isOnNamedKeys(command) && (!isBlind || Router.haveOneSlot(plan)));
     }
 

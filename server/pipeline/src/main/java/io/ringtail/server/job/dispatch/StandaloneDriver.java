@@ -42,11 +42,11 @@ record StandaloneDriver(Runner runner, LocalRuns local) implements JobDriver {
         JobState state = local.runHere(job, Origin.TRY, reply);
         if (state == JobState.ANSWERED && Taking.isNothing(reply.mark() - mark)) {
             reply.rollback(mark);
-            return new Blocked(true);
+            return new Blocked.Tried();
         }
         if (state == JobState.ANSWERED) {
             runner.statistics.logIfSlow(job.caller(), job.request(), runner.call.clockNanos() - beginNanos);
         }
-        return state == Wait.FOR_WORKER ? new Blocked(false) : state;
+        return state == Wait.FOR_WORKER ? new Blocked.Untried() : state;
     }
 }

@@ -20,6 +20,20 @@ public interface Delegates {
 
     /** A job while its client waits for elements. */
     interface Blocked {
+        /** The job has just found nothing. */
+        void awaitElements();
+
+        /** Has the job tried in a pipeline of its own. */
+        void tryAside();
+
+        /** Whether its keys are so likely to be empty that {@link #tryAside} begins with a read. */
+        boolean seemsToFindNothing();
+
+        /** Returns a try for the caller to run. Its reply goes to {@link #tried}. */
+        Job newTry();
+
+        void tried(byte[] reply);
+
         /** Ends the wait as its timeout would, or with an error. */
         void unblock(boolean withError);
 
@@ -50,8 +64,8 @@ public interface Delegates {
     /** @param replied is given null if the job is to run again */
     void runParts(Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied);
 
-    /** @param isTried whether the job has just found nothing */
-    Blocked block(Job job, boolean isTried, Consumer<byte[]> replied);
+    /** The caller says next how the job is tried. */
+    Blocked block(Job job, Consumer<byte[]> replied);
 
     /** The worker has the job and the writer until it tells. Returns false if too many jobs wait for workers. */
     boolean runOnWorker(Job job, ReplyWriter reply, WorkerListener listener);

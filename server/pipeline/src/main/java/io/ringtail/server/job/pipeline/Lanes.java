@@ -288,7 +288,7 @@ final class Lanes {
             for (Entry entry : entries) {
                 takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX && deferred.haveEnded(entry.awaited);
                 if (takesMore && !jobs.isEmpty()) {
-                    Destination its = destination(entry);
+                    Destination its = entry.job.isCancelled() ? null : destination(entry);
                     Way shared = its == null ? null : its.wayInBatch(to, way);
                     takesMore = shared != null;
                     way = shared == null ? way : shared;

@@ -15,6 +15,7 @@ import io.ringtail.server.job.JobState.HandedBack;
 import io.ringtail.server.job.JobState.InParts;
 import io.ringtail.server.job.JobState.Stage;
 import io.ringtail.server.job.JobState.Wait;
+import io.ringtail.server.job.Origin;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
@@ -176,9 +177,10 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             case Wait.POSTPONED -> postpone(job);
             case Wait.THROTTLED -> executor.writeGate().await(() -> runAgainIf(Wait.THROTTLED));
             case InParts(Parts parts) -> loop.delegates().runParts(parts, job.caller(), client, this::answer);
-            case Blocked(boolean isTried) -> {
+            case Blocked how -> {
                 forgetFetched();
-                blocked = loop.delegates().block(job, isTried, this::answer);
+                blocked = loop.delegates().block(job, this::answer);
+                FirstTry.begin(job, how, blocked, lanes);
                 owner.blocked();
             }
             case Wait.CALLBACK, Wait.FOR_WORKER -> {}
@@ -215,6 +217,10 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
     public void answered(Job job) {
         job.end();
         if (isClosed) {
+            return;
+        }
+        if (job.origin() == Origin.TRY && blocked instanceof Delegates.Blocked waiting) {
+            turns.execute(() -> waiting.tried(job.copyOfReply()));
             return;
         }
         replies.gapFilled(job);

@@ -111,8 +111,7 @@ final class BlockedJob implements Delegates.Blocked {
         return taking.form() == Taking.Form.READ && taking.command().has(WRITE);
     }
 
-    /** @param isTried whether the command has just found nothing. Nothing is answered from within this call */
-    void begin(boolean isTried) {
+    void begin() {
         client.awaits(IntStream.of(sources)
                 .limit(KEYS_MAX)
                 .mapToLong(key -> PLACE_BYTES + 2L * request.size(key))
@@ -121,9 +120,16 @@ final class BlockedJob implements Delegates.Blocked {
         if (millis > 0) {
             timer = context.loop.schedule(() -> unblock(false), millis, TimeUnit.MILLISECONDS);
         }
-        if (isTried) {
-            fixLastIds(this::lineUp);
-        } else if (seemsToFindNothing()) {
+    }
+
+    @Override
+    public void awaitElements() {
+        fixLastIds(this::lineUp);
+    }
+
+    @Override
+    public void tryAside() {
+        if (seemsToFindNothing()) {
             lookFirst();
         } else {
             fixLastIds(this::tryFirst);
@@ -131,16 +137,25 @@ final class BlockedJob implements Delegates.Blocked {
     }
 
     private void tryFirst() {
-        runAside(Origin.TRY, request, reply -> {
-            if (Taking.isNothing(reply.length)) {
-                lineUp();
-            } else {
-                end(reply);
-            }
-        });
+        int ignored = run(newTry(), this::tried);
     }
 
-    private boolean seemsToFindNothing() {
+    @Override
+    public Job newTry() {
+        return job(Origin.TRY, request);
+    }
+
+    @Override
+    public void tried(byte[] reply) {
+        if (Taking.isNothing(reply.length)) {
+            lineUp();
+        } else {
+            end(reply);
+        }
+    }
+
+    @Override
+    public boolean seemsToFindNothing() {
         // Other forms have options that may be wrong, and a read of a missing key is an event.
         return taking.form() == Taking.Form.POP
                 && sources.length <= KEYS_MAX
@@ -340,8 +355,7 @@ final class BlockedJob implements Delegates.Blocked {
     }
 
     private void groupEnded(int source, JobBatch batch) {
-        Job job = batch.jobs.getFirst();
-        byte[] reply = Arrays.copyOfRange(job.replyArray(), job.replyOffset(), job.replyOffset() + job.replySize());
+        byte[] reply = batch.jobs.getFirst().copyOfReply();
         if (batch.answeredCount() > 0 && ReplyKind.of(reply) != ReplyKind.REFUSED_FOR_NOW) {
             end(reply);
         } else if (!isOver) {

@@ -156,9 +156,9 @@ public final class Pipelines implements Owners, Delegates {
     }
 
     @Override
-    public Blocked block(Job job, boolean isTried, Consumer<byte[]> replied) {
+    public Blocked block(Job job, Consumer<byte[]> replied) {
         BlockedJob blocked = new BlockedJob(ofBlocked, job, replied);
-        blocked.begin(isTried);
+        blocked.begin();
         return blocked;
     }
 
