@@ -27,10 +27,13 @@ final class ChainReader {
     /** Stands for the version of a root of format 1, which has no chain. */
     private static final Link UNCHAINED = new Link(-1, 0);
 
+    private static final int KEPT_BYTES_MAX = 4096;
+
     private final CollectionView elements;
     private final PageSource source;
     private final ChainLimits limits;
     private final Key deltaKey = new Key();
+    private Record record = new Record();
 
     ChainReader(CollectionView elements) {
         this.elements = elements;
@@ -125,9 +128,10 @@ final class ChainReader {
     }
 
     private Delta readOne(Key tree, Link link) {
-        Record record = new Record();
+
         source.read(tree, Delta.key(deltaKey, tree, link), record);
         Delta delta = Delta.of(deltaKey, record);
+        record = record.valueSize() > KEPT_BYTES_MAX ? new Record() : record;
         if (delta == null) {
             throw source.missing();
         }

@@ -20,8 +20,8 @@ public final class FetchedRecord {
     public final Key key = new Key();
 
     private Record record = new Record();
-    /** In place of {@link #record}: a decoded element takes over a kilobyte, and a command may fetch very many. */
-    private byte @Nullable [] element;
+    /** In place of a causal {@link #record}, which takes a kilobyte if decoded. A command may fetch very many. */
+    private byte @Nullable [] encoded;
 
     private boolean isAwaited;
     private boolean isAhead;
@@ -38,7 +38,7 @@ public final class FetchedRecord {
 
     void await(Key wanted) {
         key.setEncoded(wanted.bytes(), 0, wanted.size());
-        element = null;
+        encoded = null;
         isAwaited = true;
         isAhead = false;
         isSkipped = false;
@@ -81,6 +81,7 @@ public final class FetchedRecord {
     }
 
     void dropLargeValue() {
+        encoded = null;
         if (record.size() > KEPT_VALUE_BYTES) {
             record = new Record();
         }
@@ -88,33 +89,36 @@ public final class FetchedRecord {
 
     /** A large value may have been left where it is: the record is a part then. */
     public Record record() {
-        return element == null ? record : new Record().wrapOwn(element, 0, element.length);
+        return encoded == null ? record : new Record().wrapOwn(encoded, 0, encoded.length);
     }
 
     /** Copies the record. Returns false, and does nothing, if only a part of it is here. */
     public boolean readWhole(Record into) {
-        if (element != null) {
-            into.wrapOwn(element, 0, element.length);
+        if (encoded != null) {
+            // A command may change a header where it lies, and then start again.
+            byte[] copy = into.ownArray(encoded.length);
+            System.arraycopy(encoded, 0, copy, 0, encoded.length);
+            into.wrapOwn(copy, 0, encoded.length);
         } else if (record.isCollection() && !record.isPart()) {
             // A merge would decode the elements.
             into.copyOf(record);
         } else if (!record.isPart()) {
             into.clear().merge(record);
         }
-        return element != null || !record.isPart();
+        return encoded != null || !record.isPart();
     }
 
     public void keep(Record current) {
-        element = null;
+        encoded = null;
         record = current;
     }
 
     void keepCopy(Record read) {
         if (read.isEmpty()) {
             record.clear();
-        } else if (key.hasSubkey() && read.isCausal()) {
-            element = new byte[read.size()];
-            int ignored = read.encode(element, 0);
+        } else if (read.isCausal()) {
+            encoded = new byte[read.size()];
+            int ignored = read.encode(encoded, 0);
         } else {
             record.copyOf(read);
         }

@@ -133,7 +133,7 @@ public final class HeldLocks {
     }
 
     public boolean holds(int wanted) {
-        return slot == wanted || (borrowed != null && borrowed.slots.get(wanted));
+        return slot == wanted || (borrowed != null && borrowed.slots.contains(wanted));
     }
 
     public boolean holds(LockGrant.Request lock) {

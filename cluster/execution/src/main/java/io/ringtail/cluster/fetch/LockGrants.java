@@ -7,7 +7,6 @@ import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,7 +27,7 @@ public final class LockGrants {
     /** One for each question to a lender, answered or not. */
     public final List<LockGrant> asked = new ArrayList<>();
 
-    final BitSet slots = new BitSet();
+    final Set<Integer> slots = new HashSet<>();
     final Map<LockGrant.Request, Granted> granted = new HashMap<>();
 
     private final Map<Shard, Long> terms = new LinkedHashMap<>();
@@ -50,7 +49,7 @@ public final class LockGrants {
     public void add(List<LockGrant.Request> requests, LockGrant grant) {
         for (int i = 0; i < requests.size(); i++) {
             LockGrant.Request request = requests.get(i);
-            slots.set(request.slot());
+            slots.add(request.slot());
             granted.put(request, new Granted(grant, i));
             if (request.shard() != null) {
                 terms.merge(request.shard(), grant.term(i), Math::min);
@@ -62,7 +61,12 @@ public final class LockGrants {
 
     /** Whether a term has ended in which a lock was granted. */
     public boolean isOver() {
-        return terms.entrySet().stream().anyMatch(each -> each.getKey().isOver(each.getValue()));
+        for (Map.Entry<Shard, Long> each : terms.entrySet()) {
+            if (each.getKey().isOver(each.getValue())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The shards whose locks were granted in terms that have ended. */

@@ -38,6 +38,9 @@ final class QuorumFetches {
     /** A job may have very many keys, and their records are counted only when they are confirmed. */
     private static final int LOAN_BYTES_MAX = 2 * ReadListener.KEPT_BYTES;
 
+    /** A job that needs only the versions of more keys would hold too many values in vain. */
+    private static final int FEW_KEYS = 16;
+
     /** Larger values are counted toward the clients' memory, which the quorum read does. */
     final ValuePart uncounted = new ValuePart().bytes(0, UNCOUNTED_BYTES_MAX - 1);
 
@@ -131,7 +134,7 @@ final class QuorumFetches {
                 of.await();
                 boolean isAskedHere =
                         mayLeave ? confirmHeld(client, entry, wanted, versionsOnly) : readSynced(client, entry, tick);
-                if (!isAskedHere && (versionsOnly || !readUnderLoan(client, entry))) {
+                if (!isAskedHere && ((versionsOnly && of.count() > FEW_KEYS) || !readUnderLoan(client, entry))) {
                     read(new Answer(client, entry, seeksMoment), versionsOnly, nowNanos);
                 }
             }
@@ -250,8 +253,7 @@ final class QuorumFetches {
             // The quorum read meets the damage too, and asks another replica.
             return false;
         }
-        Record kept = record.detach();
-        group.whenDone(() -> told.accept(group.isDoubtful() ? null : kept));
+        group.whenDone(() -> told.accept(group.isDoubtful() ? null : record));
         return true;
     }
 

@@ -23,9 +23,9 @@ public final class ReadGroup {
     /** A group is not used again, so that each step costs an array: pipelines have few requests or many. */
     private static final int GROWTH = 4;
 
-    private int[] replyIndexes = new int[16];
-    private long[] tokens = new long[16];
-    private boolean[] doubtful = new boolean[16];
+    private int[] replyIndexes = new int[GROWTH];
+    private long[] tokens = new long[GROWTH];
+    private boolean[] doubtful = new boolean[GROWTH];
     private int count;
     private int cancelledCount;
     private int pending;

@@ -179,6 +179,22 @@ public final class Causal {
         return ends;
     }
 
+    /** No end before this time changes what a plain reader sees. Of packed elements only the last end matters. */
+    long firstVisibleEndMillis() {
+        long first = earlier(Long.MAX_VALUE, isPacked() ? packed.lastEndMillis : 0);
+        for (int i = 0; i < count; i++) {
+            first = earlier(first, endMillis(i));
+        }
+        for (int i = 0; i < elements.size(); i++) {
+            first = earlier(first, elements.get(i).endMillis);
+        }
+        return first;
+    }
+
+    private static long earlier(long millis, long endMillis) {
+        return endMillis == 0 ? millis : Math.min(millis, endMillis);
+    }
+
     public boolean isEnded(int index, long nowMillis) {
         long end = endMillis(index);
         return end != 0 && end <= nowMillis;

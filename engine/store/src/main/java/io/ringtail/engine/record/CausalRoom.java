@@ -15,11 +15,9 @@ final class CausalRoom {
     /** The record, while it is causal. */
     final Causal state = new Causal();
 
-    /** Another record that is not causal, as if it were. */
-    final Causal theirs = new Causal();
-
-    /** For what is tried out. */
-    final Causal trial = new Causal();
+    // Most records are only read, and never need these two.
+    private @Nullable Causal theirs;
+    private @Nullable Causal trial;
 
     /** The value of a counter. */
     final byte[] digits = new byte[Decimal.MAX_SIZE];
@@ -32,6 +30,22 @@ final class CausalRoom {
     private byte[] encoded = EMPTY;
     private boolean isEncoded;
     private @Nullable ElementSplicer splicer;
+
+    /** For another record that is not causal, as if it were. */
+    Causal theirs() {
+        if (theirs == null) {
+            theirs = new Causal();
+        }
+        return theirs;
+    }
+
+    /** For what is tried out. */
+    Causal trial() {
+        if (trial == null) {
+            trial = new Causal();
+        }
+        return trial;
+    }
 
     ElementSplicer splicer() {
         if (splicer == null) {

@@ -217,6 +217,6 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
     }
 
     private Causal headerState() {
-        return causal ? state() : room().trial.fromRegister(this);
+        return causal ? state() : room().trial().fromRegister(this);
     }
 }

@@ -200,7 +200,7 @@ public final class Record extends CollectionRecord {
 
     /** Makes this record hide everything up to a version, in itself and in any record that it is merged into. */
     public Record hideAllThrough(long floorHlc, long floorActor) {
-        Causal floor = room().theirs.clear();
+        Causal floor = room().theirs().clear();
         floor.context.raiseFloor(floorHlc, floorActor);
         causalState().merge(floor);
         return settle();
@@ -440,8 +440,8 @@ public final class Record extends CollectionRecord {
         }
         CausalRoom room = room();
         Causal mine = causal ? room.state : room.state.fromRegister(this);
-        room.trial.copy(mine).merge(stateOf(other));
-        return room.trial.isSameAs(mine);
+        room.trial().copy(mine).merge(stateOf(other));
+        return room.trial().isSameAs(mine);
     }
 
     private int compareRegister(Record other) {

@@ -20,6 +20,9 @@ public abstract sealed class VisibleRecord extends Register permits EncodedRecor
     /** The fields show the record at the time that was asked about last. */
     private static final int SHOWN_AT_A_MOMENT = 1;
 
+    /** The same, and nothing had expired then. So the fields are right at any time before {@link #firstEndMillis}. */
+    private static final int SHOWN_UNTIL_FIRST_END = 3;
+
     /** Nothing in the record expires, so the fields are right at any time. */
     static final int SHOWN_FOR_GOOD = 2;
 
@@ -28,6 +31,8 @@ public abstract sealed class VisibleRecord extends Register permits EncodedRecor
 
     /** For which times the fields show a causal record. */
     int shown;
+
+    private long firstEndMillis;
 
     /** Whether a causal record shows a collection, and whether that surely has a member. */
     boolean showsCollection;
@@ -229,7 +234,7 @@ public abstract sealed class VisibleRecord extends Register permits EncodedRecor
 
     /** Returns another record as a causal state that is only read. It is valid until the next call. */
     Causal stateOf(Record other) {
-        return other.causal ? other.state() : room().theirs.fromRegister(other);
+        return other.causal ? other.state() : room().theirs().fromRegister(other);
     }
 
     /** Returns the record as a causal state that may be changed. The caller ends with {@link #settle}. */
@@ -268,14 +273,19 @@ public abstract sealed class VisibleRecord extends Register permits EncodedRecor
     }
 
     private void see(long nowMillis) {
-        if (shown != SHOWN_FOR_GOOD) {
+        if (shown != SHOWN_FOR_GOOD && (shown != SHOWN_UNTIL_FIRST_END || nowMillis >= firstEndMillis)) {
             show(nowMillis);
         }
     }
 
     private void show(long nowMillis) {
         Causal state = state();
-        shown = state.hasEnds() ? SHOWN_AT_A_MOMENT : SHOWN_FOR_GOOD;
+        if (state.hasEnds()) {
+            firstEndMillis = state.firstVisibleEndMillis();
+            shown = nowMillis < firstEndMillis ? SHOWN_UNTIL_FIRST_END : SHOWN_AT_A_MOMENT;
+        } else {
+            shown = SHOWN_FOR_GOOD;
+        }
         flags = 0;
         setSlice(EMPTY, 0, 0);
         showsCollection = false;

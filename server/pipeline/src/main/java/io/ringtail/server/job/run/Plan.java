@@ -122,8 +122,17 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
     }
 
     public void addKey(int database, byte[] array, int offset, int size) {
-        if (size <= Key.MAX_USER_KEY_SIZE) {
-            nextKey().set(database, array, offset, size);
+        if (size > Key.MAX_USER_KEY_SIZE) {
+            return;
+        }
+        // Several steps in a row ask for the keys of one job, and a comparison costs less than two hashes.
+        Key key = nextKey();
+        boolean isSet = key.userKeySize() == size
+                && size > 0
+                && key.database() == database
+                && Arrays.equals(key.bytes(), key.userKeyOffset(), key.size(), array, offset, offset + size);
+        if (!isSet) {
+            key.set(database, array, offset, size);
         }
     }
 

@@ -26,10 +26,10 @@ abstract sealed class MemberStream implements AutoCloseable {
     int size;
     long hash;
 
-    /** @param header of a set; neither it nor the key may change before the stream is closed */
+    /** @param header of a set; the key may not change before the stream is closed */
     static MemberStream of(CollectionView elements, Key key, Record header) {
         SortedElements packed = elements.sorted(key, header);
-        return packed != null ? new Packed(packed) : new Walked(elements, key, header, 0);
+        return packed != null ? new Packed(packed) : new Walked(elements, key, new Record().copyOf(header), 0);
     }
 
     /** Moves to the next member; false behind the last. */

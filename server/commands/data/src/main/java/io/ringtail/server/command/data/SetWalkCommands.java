@@ -117,13 +117,13 @@ final class SetWalkCommands {
         MemberStream[] streams = new MemberStream[count];
         for (int i = 0; i < count; i++) {
             Key key = call.key(first + i, new Key());
-            Record header = new Record();
+            Record header = call.otherRecord();
             if (!readSet(call, key, header)) {
                 streams[i] = MemberStream.NONE;
             } else if (i < OPEN_SETS_MAX) {
-                streams[i] = MemberStream.of(call.elements(), key, header.detach());
+                streams[i] = MemberStream.of(call.elements(), key, header);
             } else {
-                streams[i] = new MemberStream.Batched(call.elements(), key, header.detach());
+                streams[i] = new MemberStream.Batched(call.elements(), key, new Record().copyOf(header));
             }
         }
         return streams;

@@ -27,9 +27,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
+import java.util.function.ObjDoubleConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
@@ -46,6 +46,15 @@ final class JoinCommand {
     private enum Result { LIST, STORE, COUNT }
 
     private record Input(int key, boolean isPlain, long size) {}
+
+    /** In the order of a sorted set, where both zeros are equal. */
+    @SuppressWarnings("ArrayRecordComponent") // never tested for equality
+    private record Scored(byte[] member, double score) implements Comparable<Scored> {
+        @Override
+        public int compareTo(Scored other) {
+            return score < other.score ? -1 : score > other.score ? 1 : Arrays.compareUnsigned(member, other.member);
+        }
+    }
 
     /** Hashes of members: their upper 32 bits, in {@code [from, to)}. */
     private record Slice(long from, long to) {
@@ -263,11 +272,11 @@ final class JoinCommand {
         return member -> fits.test(member) && set.find(member, 0, member.length) ? 1 : Double.NaN;
     }
 
-    private void inOrder(BiConsumer<byte[], Double> taker) {
-        Comparator<Map.Entry<ByteBuffer, Double>> byScore = Comparator.comparingDouble(entry -> entry.getValue() + 0.0);
-        scores.entrySet().stream()
-                .sorted(byScore.thenComparing(entry -> entry.getKey().array(), Arrays::compareUnsigned))
-                .forEach(entry -> taker.accept(entry.getKey().array(), entry.getValue()));
+    private void inOrder(ObjDoubleConsumer<byte[]> taker) {
+        List<Scored> all = new ArrayList<>(scores.size());
+        scores.forEach((member, score) -> all.add(new Scored(member.array(), score)));
+        all.sort(null);
+        all.forEach(each -> taker.accept(each.member, each.score));
     }
 
     private void count() {
