@@ -14,6 +14,7 @@
  *   3. Two replicas that are in sync at one stamp hold the same records.
  *
  * A scene with STAMPS 0 has no replica in sync, and one with READS 0 has no read. That leaves room for more terms.
+ * With CLEARINGS 1 the weak write is a clearing: a record like any other, but replicas derive a new base from it.
  *
  * A name in capitals that is tested with "!" is a rule that can be left out. Then 1 or 2 must fail.
  */
@@ -113,8 +114,27 @@ inline foundBase(r, s) {
     fi
 }
 
+/* A leader derives the base even while it has lent the next count, because it does not know whether that is used. */
+#if CLEARINGS > 0
+#define maybeClear(r, s, some) \
+    if \
+    :: ((some) & ~at(r, s).records & WEAK_WRITE) != 0 -> \
+        at(r, s).records = at(r, s).records | WEAK_WRITE; \
+        if \
+        :: inSync(r, s) -> \
+            at(r, s).base = (CLEARING_KEEPS_BASE -> at(r, s).base : 128 + 8 * at(r, s).base + at(r, s).counts); \
+            at(r, s).issued = at(r, s).issued & at(r, s).counts \
+        :: else -> restamp(r, s, 0) \
+        fi \
+    :: else \
+    fi;
+#else
+#define maybeClear(r, s, some)
+#endif
+
 /* Records that come in no entry: a weak write, a hint, a repair. */
 #define merge(r, s, some) \
+    maybeClear(r, s, some) \
     at(r, s).strays = at(r, s).strays | (STRAY_KEEPS_SYNC || at(r, s).base == 0 -> 0 : (some) & ~at(r, s).records); \
     at(r, s).records = at(r, s).records | (some)
 
@@ -159,6 +179,12 @@ inline trust(r, s) {
 }
 #define trustAny(r) trust(r, 0) :: trust(r, LAST)
 
+/* A borrower reads its own store if that is at the lender's stamp, and another replica has confirmed the stamp. */
+#define readUnderLoan(q) \
+    inSync(q, s) && at(q, s).base == at(itsPart.leader, s).base && at(q, s).counts == at(itsPart.leader, s).issued \
+            && (isConfirmed(q) || LOAN_READ_UNCONFIRMED) -> \
+        itsPart.read = at(q, s).records; itsPart.whole = true; itsPart.doubters = 0
+
 /* The command may run at the leader, or borrow the lock and the stamp. */
 inline lock(r) {
     atomic {
@@ -172,6 +198,7 @@ inline lock(r) {
         fi;
         /* Without weak writes the followers accept unasked. That allows more than the code does, in fewer states. */
         itsPart.doubters = (WEAK_WRITES > 0 && itsPart.whole && !TRUSTED_READ_UNCONFIRMED -> 7 - bit(r) : 0);
+        if :: skip anyReplica(readUnderLoan) fi;
         itsPart.concurrent = WEAK_WRITE & ~due[s];
         if
         :: here(r).issued != 0 ->
