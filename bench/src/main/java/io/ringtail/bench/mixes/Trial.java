@@ -47,7 +47,7 @@ final class Trial {
     private static final double CALM_SHARE = 0.08;
 
     private static final int CALM_STEPS = 3;
-    private static final double WARM_UP_FACTOR_MAX = 2;
+    private static final double WARM_UP_FACTOR_MAX = 4;
     private static final double LEAD_IN_SHARE = 0.15;
     private static final double AFTER_KILL_SECONDS = 10;
     private static final double SETTLE_SECONDS = 2;
