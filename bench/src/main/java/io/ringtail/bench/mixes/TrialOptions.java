@@ -39,7 +39,8 @@ final class TrialOptions {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "SECONDS",
-            description = "for Ringtail; up to four times as long while it compiles (default: 12, and 40 for a cluster)")
+            description =
+                    "for Ringtail; up to four times as long while it compiles (default: 12, and 40 for a cluster)")
     private @Nullable Double warmupSeconds;
 
     @Option(names = "--fill", paramLabel = "SHARE", description = "of the data that a mix starts with, up to 1")

@@ -7,6 +7,7 @@ import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -106,6 +107,15 @@ public final class LockGrants {
 
     public void fence(Draft entry) {
         terms.forEach(entry::fence);
+    }
+
+    /**
+     * Ends the grants of an entry that has changed some slots without stamps. Their counts are used up and never arrive, which
+     * takes these slots out of sync at their lenders. The slots that the job has only read stay in sync.
+     */
+    public void endUnstamped(BitSet changedSlots) {
+        granted.keySet().stream().filter(lock -> changedSlots.get(lock.slot())).forEach(this::takeStamp);
+        end(LockGrant.Outcome.STAMPED);
     }
 
     /** See {@link LockGrant#end}. */

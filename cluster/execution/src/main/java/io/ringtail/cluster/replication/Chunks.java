@@ -9,6 +9,7 @@ import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.Spill;
 import io.ringtail.engine.StoppedClocks.StoppedClock;
+import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
@@ -16,6 +17,7 @@ import io.ringtail.engine.record.WriteKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -153,6 +155,16 @@ public final class Chunks {
         entry.kind(kind);
         entry.chunks(Objects.requireNonNull(records), oldestHlc);
         return entry;
+    }
+
+    /** The slots that the chunks change; null if they may change all. */
+    public @Nullable BitSet changedSlots() {
+        if (touchesAllKeys) {
+            return null;
+        }
+        BitSet slots = new BitSet();
+        tokens.forEach(token -> slots.set(HashSlot.ofToken(token)));
+        return slots;
     }
 
     List<State> states() {

@@ -14,6 +14,7 @@ import io.ringtail.cluster.replication.EntryListener;
 import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -172,15 +173,22 @@ final class EntryEnding implements EntryListener {
         if (shard != null) {
             ofChanges.release(local, shard.id, term, slot);
         }
-        if (borrowed != null && fate == Fate.STORED && !floors.isEmpty()) {
-            borrowed.asked.forEach(grant -> grant.endCleared(floors));
-        } else if (borrowed != null) {
-            borrowed.end(
-                    switch (fate) {
-                        case APPLIED -> hasWritten ? LockGrant.Outcome.UNSTAMPED : LockGrant.Outcome.STAMPED;
-                        case STORED -> LockGrant.Outcome.UNSTAMPED;
-                        case VOID, UNKNOWN -> LockGrant.Outcome.IN_DOUBT;
-                    });
+        if (borrowed != null) {
+            switch (ofChanges) {
+                case APPLIED -> borrowed.end(LockGrant.Outcome.STAMPED);
+                case STORED -> endUnstamped(borrowed);
+                case VOID, UNKNOWN -> borrowed.end(LockGrant.Outcome.IN_DOUBT);
+            }
+        }
+    }
+
+    private void endUnstamped(LockGrants grants) {
+        if (!floors.isEmpty()) {
+            grants.asked.forEach(grant -> grant.endCleared(floors));
+        } else if (chunks != null && chunks.changedSlots() instanceof BitSet slots) {
+            grants.endUnstamped(slots);
+        } else {
+            grants.end(LockGrant.Outcome.UNSTAMPED);
         }
     }
 }
