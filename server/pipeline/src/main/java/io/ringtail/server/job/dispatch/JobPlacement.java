@@ -129,10 +129,15 @@ final class JobPlacement {
         return beginWrite(job, followers);
     }
 
-    /** Until earlier writes have ended, no store shows a clearing, and nobody counts the copies of a write. */
+    /**
+     * Until earlier writes have ended, no store shows a clearing, and nobody counts the copies of a write. A pattern
+     * may name any of their keys.
+     */
     private JobState beginRead(Job job) {
         PendingOperations pending = job.client().pending;
-        boolean waits = job.command().has(CommandFlag.COUNTS_COPIES) ? pending.hasWrites() : pending.hasBarrier();
+        boolean followsWrites = job.command().has(CommandFlag.COUNTS_COPIES)
+                || (job.command().has(CommandFlag.READS_BY_PATTERN) && routes.followsAll(job));
+        boolean waits = followsWrites ? pending.hasWrites() : pending.hasBarrier();
         if (waits) {
             return Wait.BEHIND;
         }
@@ -221,8 +226,15 @@ final class JobPlacement {
             case Reroute.LOCK -> client.intent.writes() ? placeAtReplica(job, followers) : begin(job, followers);
             case Reroute.ORDER -> begin(job, followers);
             case Reroute.PARTS -> inParts(job, followers);
+            case Pause.WORKER -> followers == Followers.NONE && mayMissOwnWrite(job) ? Wait.BEHIND : Wait.FOR_WORKER;
             case Pause _, Obstacle _, Rerun _ -> local.await(cause, job, reply);
         };
+    }
+
+    /** A worker does not wait for the writes of its pipeline, and the job may not have come to their keys yet. */
+    private boolean mayMissOwnWrite(Job job) {
+        PendingOperations pending = job.client().pending;
+        return pending.hasWrites() && plan.keysOf(job).any(key -> pending.hasWrite(key) || pending.mayLackWrite(key));
     }
 
     private JobState placeAtReplica(Job job, Followers followers) {
