@@ -100,7 +100,8 @@ final class LongScript extends ScriptCalls {
     @Override
     byte[] carryOut(Command command, Request called, int protocolVersion) {
         boolean writes = command.has(CommandFlag.WRITE);
-        if (suspension.isDistributed() && (writes || command.usesNamedKeysOnly())) {
+        boolean suitsLoop = command.usesNamedKeysOnly() && !command.has(CommandFlag.COMPUTES);
+        if (suspension.isDistributed() && (writes || suitsLoop)) {
             isForBackground = false;
             handedOver = new HandedOver(command, called, protocolVersion);
             background.handOver();
