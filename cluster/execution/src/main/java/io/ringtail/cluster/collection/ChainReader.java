@@ -128,7 +128,6 @@ final class ChainReader {
     }
 
     private Delta readOne(Key tree, Link link) {
-
         source.read(tree, Delta.key(deltaKey, tree, link), record);
         Delta delta = Delta.of(deltaKey, record);
         record = record.valueSize() > KEPT_BYTES_MAX ? new Record() : record;

@@ -114,6 +114,7 @@ public final class FetchedRecord {
     }
 
     void keepCopy(Record read) {
+        encoded = null;
         if (read.isEmpty()) {
             record.clear();
         } else if (read.isCausal()) {

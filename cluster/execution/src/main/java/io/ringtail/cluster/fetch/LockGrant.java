@@ -52,6 +52,6 @@ public interface LockGrant {
     /** All that a database has held through a hybrid time is void. */
     record Floor(int database, long hlc) {}
 
-    /** In place of {@link #end}: a majority has stored an entry that has raised these floors, and changed nothing else. */
+    /** In place of {@link #end}: a majority has stored an entry that only raises these floors. */
     void endCleared(List<Floor> floors);
 }

@@ -110,8 +110,8 @@ public final class LockGrants {
     }
 
     /**
-     * Ends the grants of an entry that has changed some slots without stamps. Their counts are used up and never arrive, which
-     * takes these slots out of sync at their lenders. The slots that the job has only read stay in sync.
+     * Ends the grants of an entry that has changed some slots without stamps. Their counts are used up and never
+     * arrive, which takes these slots out of sync at their lenders. Slots that were only read stay in sync.
      */
     public void endUnstamped(BitSet changedSlots) {
         granted.keySet().stream().filter(lock -> changedSlots.get(lock.slot())).forEach(this::takeStamp);

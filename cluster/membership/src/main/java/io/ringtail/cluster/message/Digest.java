@@ -171,7 +171,6 @@ public final class Digest {
     }
 
     /** One round of a multiplicative hash: odd factors lose nothing, the shifts bring the upper half down. */
-    /** Adds a value to a hash. All nodes have to get the same result. */
     public static long mix(long hash, long value) {
         long mixed = (hash ^ value) * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ mixed >>> 32) * 0xD6E8FEB86659FD93L;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *       else, other than the strays, and records of the counts up to {@code due}.
  *   <li>So the slot is <i>in sync</i> if it has the founding, no gap, no stray, and nothing is due.
  *   <li>No two proposals that are ever stored have the same stamp: only a base's founder gives out counts, or a later
- *       leader whose stamp a majority has confirmed. A base that a clearing derives has the founder of the base before it.
+ *       leader whose stamp a majority has confirmed. A {@linkplain #cleared derived} base keeps its founder.
  * </ol>
  */
 public final class SlotStamp {

@@ -66,8 +66,8 @@ public record ChainLimits(
     }
 
     /**
-     * Other replicas send the reads of a long chain to the leader, and those keep the tree from being idle. So a checkpoint is also due when such reads
-     * have cost about as much as it would.
+     * Other replicas send the reads of a long chain to the leader, and those keep the tree from being idle. So a
+     * checkpoint is also due when such reads have cost about as much as it would.
      */
     boolean isDueForReaders(int chainBytes, ResidentTree tree, int readCount) {
         return chainBytes > shortBytes && readCount >= READS_MIN + tree.changedBytes() / READ_BYTES;

@@ -5,8 +5,8 @@ import io.ringtail.server.job.JobState.Blocked;
 import io.ringtail.server.job.JobState.ForOwner;
 
 /**
- * Has a command such as {@code BLPOP} look for elements before its client waits. In a lane, the try shares the round trip
- * and the group of the client's earlier writes. The command stays the head of its pipeline meanwhile. Stateless.
+ * Has a command such as {@code BLPOP} look for elements before its client waits. In a lane, the try shares the round
+ * trip and the group of the client's earlier writes. The command stays the head of its pipeline. Stateless.
  */
 final class FirstTry {
     private FirstTry() {}

@@ -192,7 +192,8 @@ public final class ScriptRuns {
         @Override
         byte[] carryOut(Command command, Request called, int protocolVersion) {
             quickBudget.countCommand();
-            giveUpIf(command.has(CommandFlag.WORKER) || command.has(CommandFlag.COMPUTES) || quickBudget.isSpent(here.call.clockNanos()));
+            boolean mayTakeLong = command.has(CommandFlag.WORKER) || command.has(CommandFlag.COMPUTES);
+            giveUpIf(mayTakeLong || quickBudget.isSpent(here.call.clockNanos()));
             return stage(here, command, called, protocolVersion);
         }
 

@@ -144,7 +144,7 @@ final class LcsCommands {
             up = new long[keepWay ? (int) (((long) a.length * b.length + 63) / 64) : 0];
             int[] above = new int[b.length + 1];
             int[] row = new int[b.length + 1];
-            for (int i = 1; i <= a.length && b.length > 0; i++) {
+            for (int i = 1; i <= a.length; i++) {
                 byte c = a[i - 1];
                 for (int j = 1; j <= b.length; j++) {
                     if (c == b[j - 1]) {
