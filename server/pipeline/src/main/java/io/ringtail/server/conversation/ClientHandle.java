@@ -144,7 +144,7 @@ final class ClientHandle implements Connection {
 
     @Override
     public void unblock(boolean withError) {
-        onLoop(() -> pipeline.unblock(withError));
+        onLoop(() -> pipeline.blocked.unblock(withError));
     }
 
     @Override

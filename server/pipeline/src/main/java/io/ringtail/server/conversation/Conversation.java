@@ -258,9 +258,9 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     @Override
     public void blocked() {
         if (hasInputEnded) {
-            pipeline.unblock(false);
+            pipeline.blocked.unblock(false);
         } else if (stage == ConnectionStage.DISMISSED) {
-            pipeline.dismiss();
+            pipeline.blocked.dismiss();
         }
     }
 
@@ -286,7 +286,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         loop.turns.arrivals.serveAll();
         hasInputEnded = true;
         // It may be gone, and must take no element with it.
-        pipeline.unblock(false);
+        pipeline.blocked.unblock(false);
         if (stage == ConnectionStage.LINGERING) {
             wire.close();
         } else {
@@ -472,7 +472,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     public void dismiss() {
         if (stage == ConnectionStage.SERVING) {
             stage = ConnectionStage.DISMISSED;
-            pipeline.dismiss();
+            pipeline.blocked.dismiss();
             joinTurn();
         }
     }

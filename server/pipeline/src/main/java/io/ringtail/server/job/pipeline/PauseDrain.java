@@ -12,10 +12,7 @@ public final class PauseDrain {
     /** Whether no job can write before it has passed the check for a pause. */
     public static boolean isAtRest(Pipeline pipeline) {
         Job head = pipeline.head();
-        return (head == null
-                        || pipeline.isFree()
-                        || waits(head)
-                        || (pipeline.blocked != null && pipeline.blocked.isAtRest()))
+        return (head == null || pipeline.isFree() || waits(head) || pipeline.blocked.isAtRest())
                 && pipeline.lanes.isEmpty()
                 && !pipeline.acknowledgesWrites()
                 && pipeline.holdsNothing();

@@ -15,7 +15,6 @@ import io.ringtail.server.job.JobState.HandedBack;
 import io.ringtail.server.job.JobState.InParts;
 import io.ringtail.server.job.JobState.Stage;
 import io.ringtail.server.job.JobState.Wait;
-import io.ringtail.server.job.Origin;
 import io.ringtail.server.metrics.ErrorCounts.Access;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
@@ -46,11 +45,11 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
     private final ReplyWriter writer;
     private final ClientReplies replies;
     final Lanes lanes;
+    public final BlockedHead blocked;
 
     /** Null before the first job, and when the last one has left. */
     private @Nullable Job head;
 
-    Delegates.@Nullable Blocked blocked;
     private boolean hasWrittenInTurn;
     private boolean hasWorkerAwaitedLog;
     private boolean looksBehindSoon;
@@ -68,6 +67,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         this.memory = memory;
         writer = new ReplyWriter(memory);
         lanes = new Lanes(loop, client, this);
+        blocked = new BlockedHead(loop, lanes);
         replies = new ClientReplies(loop.delegates(), session, client, writer, lanes::heldChanged);
     }
 
@@ -179,8 +179,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             case InParts(Parts parts) -> loop.delegates().runParts(parts, job.caller(), client, this::answer);
             case Blocked how -> {
                 forgetFetched();
-                blocked = loop.delegates().block(job, this::answer);
-                FirstTry.begin(job, how, blocked, lanes);
+                blocked.begin(job, how, this::answer);
                 owner.blocked();
             }
             case Wait.CALLBACK, Wait.FOR_WORKER -> {}
@@ -216,11 +215,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
     @Override
     public void answered(Job job) {
         job.end();
-        if (isClosed) {
-            return;
-        }
-        if (job.origin() == Origin.TRY && blocked instanceof Delegates.Blocked waiting) {
-            turns.execute(() -> waiting.tried(job.copyOfReply()));
+        if (isClosed || blocked.maybeTake(job)) {
             return;
         }
         replies.gapFilled(job);
@@ -263,8 +258,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             executor.delivered(job, session);
             job.answer(new byte[0]);
         }
-        if (blocked != null) {
-            blocked = null;
+        if (blocked.end()) {
             owner.unblocked();
         }
         int mark = writer.mark();
@@ -344,20 +338,6 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             turns.schedule(this::retry, ReplyMemory.LOOK_MILLIS);
         } else {
             runAgainIf(Wait.POSTPONED);
-        }
-    }
-
-    /** Ends a wait for elements as its timeout would, or with an error. */
-    public void unblock(boolean withError) {
-        if (blocked != null) {
-            blocked.unblock(withError);
-        }
-    }
-
-    /** See {@link Delegates.Blocked#dismiss}. */
-    public void dismiss() {
-        if (blocked != null) {
-            blocked.dismiss();
         }
     }
 
@@ -476,9 +456,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
     /** The client is gone. Jobs that have left still run, as Redis runs what it has read. */
     public void close() {
         isClosed = true;
-        if (blocked != null) {
-            blocked.leave();
-        }
+        blocked.leave();
         replies.drop();
         lanes.deferred.ignoreReads();
         if (state() != Stage.ON_WORKER) {
