@@ -21,7 +21,7 @@ Makes what Ringtail is installed from, in target/packages. Needs no network once
   ./ringtail package archive    an archive for any Linux: unpack it and run bin/ringtail
   ./ringtail package deb        a package for Debian and Ubuntu, with a systemd service
   ./ringtail package image      a container image, in the layout of the OCI
-  ./ringtail package test       makes all three, installs them and runs them; needs root for the last two
+  ./ringtail package test       makes all three, and runs them and the manual's commands; most of that needs root
 TEXT
 }
 

@@ -80,10 +80,11 @@ test_packages() {
   test_clone
   test_archive
   if [[ $(id -u) == 0 ]]; then
+    test_manual
     test_image
     test_deb
   else
-    say "SKIPPED: installing the Debian package and running the container image, because both need root"
+    say "SKIPPED: the manual's commands, the Debian package and the container image, because they need root"
   fi
 }
 
@@ -144,6 +145,18 @@ test_archive() {
   cd "$home"
   say "the archive works; first PONG after $millis ms"
   test_older_processor "$place/$name"
+}
+
+test_manual() {
+  . "$packaging/suite.sh"
+  conda_program RINGTAIL_REDIS_8_8 redis-server 8.8 redis-server
+  conda_program RINGTAIL_SEAWEEDFS seaweedfs 4.18 weed
+  if [[ ! -v RINGTAIL_REDIS_8_8 || ! -v RINGTAIL_SEAWEEDFS ]]; then
+    say "SKIPPED: the manual's commands, which need Redis and SeaweedFS"
+    return
+  fi
+  "$packaging/test-manual.sh" "$archive" "$RINGTAIL_REDIS_8_8" "$RINGTAIL_SEAWEEDFS"
+  say "the manual's commands work"
 }
 
 # Runs the program in directory $1 on a processor without AVX. It has to use its cache of classes there.
