@@ -58,7 +58,10 @@ final class TestPool {
         // Often only the end of the output is kept.
         failed.forEach((name, failure) -> {
             out.println("FAILED " + name);
-            failure.lines().limit(RECALLED_LINES).forEach(out::println);
+            failure.lines()
+                    .filter(line -> !line.contains("at java.base/"))
+                    .limit(RECALLED_LINES)
+                    .forEach(out::println);
         });
         out.println(total.summary());
         return failed.isEmpty() && total.testCount() > 0;

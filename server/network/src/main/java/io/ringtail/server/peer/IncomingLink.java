@@ -72,6 +72,10 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
         partner = own;
     }
 
+    void unpair() {
+        partner = null;
+    }
+
     void close() {
         partner = null;
         socket.close();

@@ -389,12 +389,22 @@ final class OutgoingLink implements PeerSocket.User {
         links.listener().linkDown(memberId);
     }
 
-    /** Ends it for good. */
+    /**
+     * Ends it for good. The paired connection stays open: a member that leaves may learn of its removal last, and
+     * serves its clients until then.
+     */
     void remove() {
         removed = true;
         abandonAttempt();
+        serving = null;
+        if (partner != null) {
+            partner.unpair();
+            partner = null;
+        }
         PeerSocket connected = socket;
         if (connected != null) {
+            // The answers that it carries in this turn are still to arrive.
+            connected.endTurn();
             connected.close();
         }
     }

@@ -48,6 +48,29 @@ final class PairedLoopsTest {
     }
 
     @Test
+    void aRemovedMemberIsServedUntilItKnows() {
+        try (PeerNode a = new PeerNode(1, 1);
+                PeerNode b = new PeerNode(2, 1)) {
+            PeerNode.introduce(a, b);
+            awaitLinks(a, b, 1);
+            PeerNode.Desk staying = a.data.getFirst();
+            PeerNode.Desk leaving = b.data.getFirst();
+            leaving.ask(a.id, "last");
+            ReplyPath path = pathOf(staying, "last");
+
+            int ignored = staying.on(() -> {
+                int writes = writesOfAnswerAndRequest(staying.links, path, "before");
+                staying.links.members(List.of());
+                return writes + writesOfAnswerAndRequest(staying.links, path, "after");
+            });
+
+            SOON.until(() -> !staying.isUp(b.id));
+            assertThat(staying.on(path::isOpen)).isTrue();
+            SOON.until(() -> leaving.count("1: before") == 1 && leaving.count("1: after") == 1);
+        }
+    }
+
+    @Test
     void loopsPairOverTls(@TempDir Path directory) throws IOException {
         Fixtures files = new Fixtures(directory);
         Configuration configuration = new Configuration();
