@@ -49,7 +49,8 @@ final class TestJvm implements AutoCloseable {
                     .start();
             socket = accept(server);
         }
-        socket.setSoTimeout(CLASS_MILLIS_MAX);
+        // A simulation gives way to all other tests, and may get a fifth of a processor.
+        socket.setSoTimeout(module.isSimulated() ? 3 * CLASS_MILLIS_MAX : CLASS_MILLIS_MAX);
     }
 
     private Socket accept(ServerSocket server) throws IOException {
