@@ -51,12 +51,13 @@ public final class Readiness {
             return "another configuration, as the cluster does not let this node in: " + refusedFor;
         }
         if (!node.isMember()) {
-            String asked = list(node.membership().askedAddresses().stream().map(this::describe).toList());
+            List<String> answers = node.membership().askedAddresses().stream().map(this::describe).toList();
+            String asked = answers.isEmpty() ? "" : ": " + list(answers);
             Bootstrap.Progress progress = node.membership().bootstrapProgress();
             return progress == null
-                    ? "a member of the cluster to let this node in: " + asked
+                    ? "a member of the cluster to let this node in" + asked
                     : "a cluster to join, or " + progress.needed() + " empty nodes to begin one, of which there are "
-                            + progress.found() + ": " + asked;
+                            + progress.found() + asked;
         }
         if (node.ring().topology().transition().isSuccessor(node.selfId())) {
             return "the data of the member whose place this node takes";

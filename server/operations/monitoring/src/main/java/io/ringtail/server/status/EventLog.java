@@ -45,7 +45,8 @@ final class EventLog {
             now.forEach(this::compare);
             members.forEach((id, before) -> {
                 if (!now.containsKey(id)) {
-                    add("left", id, "Node " + before.address + " has left");
+                    boolean hasSuccessor = now.values().stream().anyMatch(each -> each.address.equals(before.address));
+                    add("left", id, "Node " + before.address + (hasSuccessor ? " has been replaced" : " has left"));
                 }
             });
         }

@@ -55,6 +55,13 @@ class EventsTest {
     }
 
     @Test
+    void anAddressThatAnotherMemberHasIsNotSaidToHaveLeft() {
+        log.sawMembers(Map.of("old", DOWN, "new", UP));
+        log.sawMembers(Map.of("new", UP));
+        assertThat(texts()).containsExactly("Node h:1 has been replaced");
+    }
+
+    @Test
     void anOutageIsMeasuredFromItsFirstTrouble() {
         log.sawService(served(100, 100));
         log.sawService(served(100, 60));
