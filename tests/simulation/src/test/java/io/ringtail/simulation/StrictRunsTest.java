@@ -54,7 +54,7 @@ class StrictRunsTest {
     @ParameterizedTest
     @CsvSource({
         "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 18",
-        "LEADER_READS_ALONE, QUEUES, QueueOrder, 33",
+        "LEADER_READS_ALONE, QUEUES, QueueOrder, 9",
         "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 1",
         "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 24",
         "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder, 9014",
