@@ -25,6 +25,8 @@ shared_flags+=(-XX:-ShrinkHeapInSteps)
 shared_flags+=(-XX:MetaspaceSize=128m)
 # The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
 shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
+# With trained profiles the JVM would optimize most methods with a loop twice: once more for calls that are under way. Only a very long loop gains by that.
+shared_flags+=(-XX:Tier2BackedgeNotifyFreqLog=21)
 # So few rounds of loop optimization give vector instructions only to a loop that is compiled alone. Distances of vectors take several times as long without them.
 shared_flags+=(-XX:CompileCommand=quiet -XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::{addProducts,addSquaredDifferences})
 # A single node has much less to compile, and can afford more. The cache knows which ways the code of a cluster goes, so a single node would be compiled for the wrong ones.
@@ -170,11 +172,11 @@ use_cache() {
   [[ ! -s $cache ]] || flags+=("-XX:AOTCache=$cache" -Xlog:aot=off -Xlog:cds=off)
 }
 
-# Whether the words of a command line, or a file that they name, have the setting join.
-names_peers() {
+# Whether the words of a command line, or a file that they name, have the setting join. The first node of a cluster may have only the option --node-port.
+expects_peers() {
   local word
   for word in "$@"; do
-    [[ ${word,,} != --join* ]] || return 0
+    [[ ${word,,} != --join* && ${word,,} != --node-port* ]] || return 0
     word=${word#--config=}
     [[ ! -f $word ]] || ! grep -qsiaE '^[[:blank:]]*join[[:blank:]]' -- "$word" || return 0
   done
@@ -204,7 +206,7 @@ run() {
   options=$reply
   heap_flags "$@"
   options+=" $reply ${shared_flags[*]}"
-  [[ ${1:-} != server ]] || names_peers "$@" || options+=" ${single_node_flags[*]}"
+  [[ ${1:-} != server ]] || expects_peers "$@" || options+=" ${single_node_flags[*]}"
   with_given_options "$options"
   read -r -a flags <<< "$reply"
   [[ -z $handover ]] || flags+=(-Dringtail.handover=true)

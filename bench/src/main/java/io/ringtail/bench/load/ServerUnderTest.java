@@ -43,13 +43,14 @@ public final class ServerUnderTest implements Closeable {
             "-XX:MaxInlineLevel=5",
             "-XX:FreqInlineSize=80",
             "-XX:LoopOptsCount=5",
+            "-XX:Tier2BackedgeNotifyFreqLog=21",
             "-XX:CompileCommand=quiet",
             "-XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::addProducts",
             "-XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::addSquaredDifferences",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError");
 
-    /** What it adds for a node that names no peers. */
+    /** What it adds for a node that expects no peers. */
     private static final List<String> SINGLE_NODE_FLAGS = List.of(
             "-XX:InlineSmallCode=1000",
             "-XX:MaxInlineLevel=15",
@@ -125,7 +126,7 @@ public final class ServerUnderTest implements Closeable {
                 usual.add(option);
             }
         }
-        if (!options.contains("--join")) {
+        if (!options.contains("--join") && !options.contains("--node-port")) {
             usual.addAll(SINGLE_NODE_FLAGS);
         }
         String ofEnvironment = System.getenv().getOrDefault("RINGTAIL_JAVA_OPTS", "");
