@@ -3,7 +3,6 @@ package io.ringtail.server.command.data;
 import io.ringtail.server.command.CommandException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,18 +11,18 @@ import java.util.regex.Pattern;
  * A number of the x87 80-bit format (64 bits of mantissa, 15 of exponent), which is what C calls {@code long double}
  * where Redis usually runs; so {@code INCRBYFLOAT} answers the digits that Redis does.
  *
- * <p>Held as the exact decimal expansion, rounded half to even to that format after each operation. Immutable. Work is
+ * <p>It is {@code mantissa × 2^exponent}, rounded half to even to that format after each operation. Immutable. Work is
  * bounded: text is at most {@link #MAX_TEXT_SIZE} bytes, and exponents beyond the format are refused before anything is
  * computed with them.
  *
- * @param value of an infinity only the sign counts
+ * @param mantissa of an infinity only the sign counts
  */
-record LongDouble(BigDecimal value, boolean isFinite) {
+record LongDouble(BigInteger mantissa, int exponent, boolean isFinite) {
     /** Bytes of the longest text that is read as a number. */
     static final int MAX_TEXT_SIZE = 5 * 1024 - 1;
 
-    static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO, true);
-    private static final LongDouble INFINITE = new LongDouble(BigDecimal.ONE, false);
+    static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0, true);
+    private static final LongDouble INFINITE = new LongDouble(BigInteger.ONE, 0, false);
 
     private static final int MANTISSA_BITS = 64;
     /** All values are below 2 to this. */
@@ -34,6 +33,7 @@ record LongDouble(BigDecimal value, boolean isFinite) {
     private static final int MAX_DECIMAL_EXPONENT = 5000;
 
     private static final int FRACTION_DIGITS_SHOWN = 17;
+    private static final BigInteger SHOWN_SCALE = BigInteger.TEN.pow(FRACTION_DIGITS_SHOWN);
 
     // The groups are the digits before the point, those behind it, and the exponent.
     private static final Pattern DECIMAL = Pattern.compile("(?i)(\\d*+)\\.?+(\\d*+)(?:e([+-]?\\d++))?");
@@ -41,28 +41,37 @@ record LongDouble(BigDecimal value, boolean isFinite) {
             Pattern.compile("(?i)0x([\\da-f]*+)\\.?+([\\da-f]*+)(?:p([+-]?\\d++))?");
 
     static final LongDouble LARGEST = new LongDouble(
-            new BigDecimal(BigInteger.ONE.shiftLeft(MANTISSA_BITS).subtract(BigInteger.ONE)
-                    .shiftLeft(EXPONENT_LIMIT - MANTISSA_BITS)),
-            true);
+            BigInteger.ONE.shiftLeft(MANTISSA_BITS).subtract(BigInteger.ONE), EXPONENT_LIMIT - MANTISSA_BITS, true);
 
     LongDouble plus(LongDouble other) {
-        return isFinite && other.isFinite ? ofDecimal(value.add(other.value)) : INFINITE;
+        return isFinite && other.isFinite ? nearest(exactSum(other), Math.min(exponent, other.exponent)) : INFINITE;
+    }
+
+    /** Its mantissa for the lesser of both exponents. */
+    private BigInteger exactSum(LongDouble other) {
+        int least = Math.min(exponent, other.exponent);
+        return mantissa.shiftLeft(exponent - least).add(other.mantissa.shiftLeft(other.exponent - least));
     }
 
     LongDouble negated() {
-        return new LongDouble(value.negate(), isFinite);
+        return new LongDouble(mantissa.negate(), exponent, isFinite);
     }
 
     boolean isBelow(LongDouble other) {
         return isFinite && other.isFinite
-                ? value.compareTo(other.value) < 0
-                : (isFinite ? 0 : value.signum()) < (other.isFinite ? 0 : other.value.signum());
+                ? exactSum(other.negated()).signum() < 0
+                : (isFinite ? 0 : mantissa.signum()) < (other.isFinite ? 0 : other.mantissa.signum());
     }
 
     /** As Redis shows it: 17 digits behind the point, zeros at the end cut off, never an exponent. */
     String toText() {
-        BigDecimal shown = value.setScale(FRACTION_DIGITS_SHOWN, RoundingMode.HALF_EVEN);
-        return shown.signum() == 0 ? "0" : shown.stripTrailingZeros().toPlainString();
+        BigInteger shown = shiftRounding(mantissa.multiply(SHOWN_SCALE), -exponent);
+        String text = new BigDecimal(shown, FRACTION_DIGITS_SHOWN).toPlainString();
+        int end = text.length();
+        while (text.charAt(end - 1) == '0') {
+            end--;
+        }
+        return text.substring(0, text.charAt(end - 1) == '.' ? end - 1 : end);
     }
 
     /**
@@ -103,19 +112,25 @@ record LongDouble(BigDecimal value, boolean isFinite) {
         LongDouble number = hexadecimal
                 ? ofBinary(mantissa, exponent - 4L * fractionDigits)
                 : ofDecimalParts(mantissa, exponent - fractionDigits);
-        if (!number.isFinite || number.value.signum() == 0) {
+        if (!number.isFinite || number.mantissa.signum() == 0) {
             throw CommandException.NOT_A_FLOAT;
         }
         return number;
     }
 
     private static LongDouble ofDecimalParts(BigInteger mantissa, long exponent) {
-        BigDecimal exact = new BigDecimal(mantissa);
-        long leading = exact.precision() + exponent;
+        long leading = new BigDecimal(mantissa).precision() + exponent;
         if (leading > MAX_DECIMAL_EXPONENT || leading < -MAX_DECIMAL_EXPONENT) {
             throw CommandException.NOT_A_FLOAT;
         }
-        return ofDecimal(exact.scaleByPowerOfTen((int) exponent));
+        BigInteger power = BigInteger.TEN.pow(Math.abs((int) exponent));
+        if (exponent >= 0) {
+            return nearest(mantissa.multiply(power), 0);
+        }
+        // The quotient gets two more bits than are kept. Its last bit also says whether there is a remainder.
+        int shift = Math.max(0, MANTISSA_BITS + 2 + power.bitLength() - mantissa.bitLength());
+        BigInteger[] parts = mantissa.shiftLeft(shift).divideAndRemainder(power);
+        return nearest(parts[1].signum() == 0 ? parts[0] : parts[0].setBit(0), -shift);
     }
 
     private static LongDouble ofBinary(BigInteger mantissa, long exponent) {
@@ -123,54 +138,22 @@ record LongDouble(BigDecimal value, boolean isFinite) {
         if (leading > EXPONENT_LIMIT || leading < -MAX_FRACTION_BITS) {
             throw CommandException.NOT_A_FLOAT;
         }
-        return exponent >= 0
-                ? ofRatio(mantissa.shiftLeft((int) exponent), BigInteger.ONE)
-                : ofRatio(mantissa, BigInteger.ONE.shiftLeft((int) -exponent));
+        return nearest(mantissa, (int) exponent);
     }
 
-    private static LongDouble ofDecimal(BigDecimal exact) {
-        if (exact.signum() == 0) {
-            return ZERO;
-        }
-        BigInteger unscaled = exact.unscaledValue().abs();
-        int scale = exact.scale();
-        LongDouble rounded = scale >= 0
-                ? ofRatio(unscaled, BigInteger.TEN.pow(scale))
-                : ofRatio(unscaled.multiply(BigInteger.TEN.pow(-scale)), BigInteger.ONE);
-        return exact.signum() < 0 ? rounded.negated() : rounded;
+    private static LongDouble nearest(BigInteger mantissa, int exponent) {
+        int cutBits = Math.max(0, Math.max(mantissa.abs().bitLength() - MANTISSA_BITS, -MAX_FRACTION_BITS - exponent));
+        BigInteger rounded = shiftRounding(mantissa, cutBits);
+        return new LongDouble(
+                rounded, exponent + cutBits, rounded.abs().bitLength() + exponent + cutBits <= EXPONENT_LIMIT);
     }
 
-    /** The number of the format nearest to {@code numerator / denominator}, both positive. */
-    private static LongDouble ofRatio(BigInteger numerator, BigInteger denominator) {
-        // The quotient of numbers of m and n bits has m - n or m - n + 1 bits.
-        int fractionBits = MANTISSA_BITS - (numerator.bitLength() - denominator.bitLength());
-        BigInteger[] parts = divide(numerator, denominator, fractionBits);
-        if (parts[0].bitLength() > MANTISSA_BITS) {
-            fractionBits--;
-            parts = divide(numerator, denominator, fractionBits);
-        }
-        if (fractionBits > MAX_FRACTION_BITS) {
-            fractionBits = MAX_FRACTION_BITS;
-            parts = divide(numerator, denominator, fractionBits);
-        }
-        BigInteger mantissa = parts[0];
-        BigInteger divisor = fractionBits < 0 ? denominator.shiftLeft(-fractionBits) : denominator;
-        int half = parts[1].shiftLeft(1).compareTo(divisor);
-        if (half > 0 || (half == 0 && mantissa.testBit(0))) {
-            mantissa = mantissa.add(BigInteger.ONE);
-        }
-        if (mantissa.bitLength() - fractionBits > EXPONENT_LIMIT) {
-            return INFINITE;
-        }
-        BigDecimal value = fractionBits > 0
-                ? new BigDecimal(mantissa.multiply(BigInteger.valueOf(5).pow(fractionBits)), fractionBits)
-                : new BigDecimal(mantissa.shiftLeft(-fractionBits));
-        return new LongDouble(value, true);
-    }
-
-    private static BigInteger[] divide(BigInteger numerator, BigInteger denominator, int fractionBits) {
-        return fractionBits >= 0
-                ? numerator.shiftLeft(fractionBits).divideAndRemainder(denominator)
-                : numerator.divideAndRemainder(denominator.shiftLeft(-fractionBits));
+    /** Divides by a power of two, and rounds half to even. */
+    private static BigInteger shiftRounding(BigInteger number, int bits) {
+        BigInteger floor = number.shiftRight(bits);
+        boolean isHalfOrMore = bits > 0 && number.testBit(bits - 1);
+        return isHalfOrMore && (floor.testBit(0) || number.getLowestSetBit() < bits - 1)
+                ? floor.add(BigInteger.ONE)
+                : floor;
     }
 }
