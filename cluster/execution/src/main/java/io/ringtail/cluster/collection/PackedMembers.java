@@ -2,7 +2,6 @@ package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
@@ -60,7 +59,7 @@ final class PackedMembers implements PausingCursor {
             isPaused = elements.endHash() != 0;
             return false;
         }
-        MemberKeys.set(key, collection, type, elements.array(), elements.nameOffset(), elements.nameSize());
+        key.setElement(collection, type, elements.hash(), elements.array(), elements.nameOffset(), elements.nameSize());
         // Nobody looks at the version: a command that changes an element reads its record.
         record.setValue(1, 1, elements.endMillis(), elements.array(), elements.valueOffset(), elements.valueSize());
         return true;

@@ -92,7 +92,7 @@ public final class Key {
     }
 
     /** Makes this an element of another key: its subkey is a type, a place, big endian, and a name. */
-    Key setElement(Key of, int type, long place, byte[] name, int offset, int length) {
+    public Key setElement(Key of, int type, long place, byte[] name, int offset, int length) {
         int end = of.userKeyOffset + of.userKeySize;
         int nameAt = end + 1 + Long.BYTES;
         ensureCapacity(nameAt + length);

@@ -49,25 +49,30 @@ public final class DeltaDraft {
         return values.get(id);
     }
 
-    /** An entry of a leaf takes the place of another one, or of none if that is null. */
-    void put(byte[] entry, byte @Nullable [] replaced) {
+    void add(byte[] entry) {
+        put(entry, 0);
+    }
+
+    void replace(byte[] entry, byte[] replaced, int replacedOffset) {
+        put(entry, Run.REPLACES);
+        freeValue(replaced, replacedOffset);
+    }
+
+    private void put(byte[] entry, int flags) {
         int head = Entries.head(entry, 0);
-        entries.addInt(replaced == null ? head : head | Run.head(Run.REPLACES, 0, 0));
+        entries.addInt(head | Run.head(flags, 0, 0));
         entries.add(entry, Entries.HEAD_SIZE, Entries.storedSize(head) - Entries.HEAD_SIZE);
-        if (replaced != null) {
-            freeValue(replaced);
-        }
     }
 
     void remove(byte[] entry) {
         int keySize = Entries.keySize(Entries.head(entry, 0));
         entries.addInt(Run.head(Run.REMOVES | Run.REPLACES, keySize, 0)).add(entry, Entries.HEAD_SIZE, keySize);
-        freeValue(entry);
+        freeValue(entry, 0);
     }
 
-    private void freeValue(byte[] entry) {
-        if (Entries.isExternal(Entries.head(entry, 0)) && values.remove(Entries.valueId(entry, 0)) == null) {
-            freed.add(Entries.valueId(entry, 0));
+    private void freeValue(byte[] entry, int offset) {
+        if (Entries.isExternal(Entries.head(entry, offset)) && values.remove(Entries.valueId(entry, offset)) == null) {
+            freed.add(Entries.valueId(entry, offset));
         }
     }
 }

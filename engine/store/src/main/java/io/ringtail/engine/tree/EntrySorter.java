@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,7 @@ public final class EntrySorter implements AutoCloseable {
     }
 
     private final @Nullable Supplier<ChunkFile> scratch;
+    private final ToLongFunction<Entry> prefix;
     private final Comparator<Entry> order;
     private final List<Entry> entries = new ArrayList<>();
     private final List<StoredRun> runs = new ArrayList<>();
@@ -80,16 +82,17 @@ public final class EntrySorter implements AutoCloseable {
 
     /** @param scratch null if the thread may not wait for a disk; then all entries stay in memory */
     public EntrySorter(@Nullable Supplier<ChunkFile> scratch) {
-        this(scratch, Entry.ORDER);
+        this(scratch, Entry::prefix, Entry.ORDER);
     }
 
-    private EntrySorter(@Nullable Supplier<ChunkFile> scratch, Comparator<Entry> order) {
+    private EntrySorter(@Nullable Supplier<ChunkFile> scratch, ToLongFunction<Entry> prefix, Comparator<Entry> order) {
+        this.prefix = prefix;
         this.scratch = scratch;
         this.order = order;
     }
 
     public static EntrySorter descending(@Nullable Supplier<ChunkFile> scratch) {
-        return new EntrySorter(scratch, Entry.ORDER.reversed());
+        return new EntrySorter(scratch, entry -> ~entry.prefix, Entry.ORDER.reversed());
     }
 
     public void add(EntryBytes key, EntryBytes value) {
@@ -104,7 +107,7 @@ public final class EntrySorter implements AutoCloseable {
     }
 
     private void storeRun(ChunkFile into) {
-        entries.sort(order);
+        PrefixSort.sort(entries, prefix, order);
         List<Integer> chunks = new ArrayList<>();
         EntryBytes chunk = new EntryBytes(2 * CHUNK_BYTES);
         try {
@@ -126,7 +129,7 @@ public final class EntrySorter implements AutoCloseable {
 
     public void drainTo(Taker taker) {
         if (file == null) {
-            entries.sort(order);
+            PrefixSort.sort(entries, prefix, order);
             entries.forEach(entry -> add(entry, taker));
             return;
         }

@@ -17,9 +17,6 @@ final class Leaf extends Node {
     static final int SLOT_SIZE = 4;
 
     private static final int STEPS_AHEAD = 3;
-    private static final int ENTRIES_AHEAD = 20;
-    private static final int BYTES_AHEAD = 512;
-    private static final int CACHE_LINE_BYTES = 64;
 
     int count;
 
@@ -36,6 +33,9 @@ final class Leaf extends Node {
 
     /** See {@link Tree#cachedDigest}. 0 if it is not known; each change of the entries resets it. */
     long digest;
+
+    /** Grows with each change of the entries, so that a {@link LeafReader} can tell whether its copy is current. */
+    int changeCount;
 
     private long block;
     private Region region;
@@ -75,9 +75,15 @@ final class Leaf extends Node {
 
     /** Its bytes, until {@link TreeMemory#image} is used again. */
     private byte[] image(TreeMemory memory) {
-        memory.image.clear().makeRoom(capacity);
-        region.read(base(), memory.image.array(), 0, capacity);
-        return memory.image.array();
+        return image(memory.image);
+    }
+
+    /** Returns an array that begins with its bytes. */
+    byte[] image(EntryBytes room) {
+        room.clear().makeRoom(capacity);
+        region.read(base(), room.array(), 0, SLOT_SIZE * count);
+        region.read((long) base() + entriesOffset, room.array(), entriesOffset, capacity - entriesOffset);
+        return room.array();
     }
 
     private int offsetOf(int index) {
@@ -116,25 +122,6 @@ final class Leaf extends Node {
     private int compare(int index, byte[] key, int offset, int size) {
         int at = offsetOf(index);
         return region.compare((long) at + Entries.HEAD_SIZE, Entries.keySize(region.getInt(at)), key, offset, size);
-    }
-
-    /** Reads the entries from an index on that a scan will come to soon. Returns the index behind them. */
-    int touchFrom(int from) {
-        int to = Math.min(count, from + ENTRIES_AHEAD);
-        int sum = 0;
-        for (int index = from; index < to; index++) {
-            sum += touch(index);
-        }
-        // Entries of one leaf mostly have about one size.
-        int reach = Math.min(usedBytes / count, BYTES_AHEAD);
-        int last = base() + capacity - Integer.BYTES;
-        for (int line = CACHE_LINE_BYTES; line < reach; line += CACHE_LINE_BYTES) {
-            for (int index = from; index < to; index++) {
-                sum += region.getInt(Math.min(last, offsetOf(index) + line));
-            }
-        }
-        touched = sum;
-        return to;
     }
 
     /** Reads the entries that the next three steps of a search may come to, so that their cache misses overlap. */
@@ -189,13 +176,18 @@ final class Leaf extends Node {
 
     // ---- changing
 
+    private void changed() {
+        digest = 0;
+        changeCount++;
+    }
+
     boolean hasRoom(int entrySize) {
         return SLOT_SIZE * (count + 1) + entrySize <= entriesOffset;
     }
 
     /** The caller has seen to {@link #hasRoom}. */
     void insert(int index, byte[] entry, int offset, int size, TreeMemory memory) {
-        digest = 0;
+        changed();
         entriesOffset -= size;
         region.write((long) base() + entriesOffset, entry, offset, size);
         moveSlots(index, 1, memory);
@@ -207,7 +199,7 @@ final class Leaf extends Node {
 
     /** Writes over an entry of the same size. */
     void overwrite(int index, byte[] entry, int offset, int size) {
-        digest = 0;
+        changed();
         region.write(offsetOf(index), entry, offset, size);
         noteValue(entry, offset);
     }
@@ -225,7 +217,7 @@ final class Leaf extends Node {
      * @param taken gets the removed entries, unless it is null
      */
     void sweep(int from, ScoreRange scores, @Nullable EntryBytes taken, TreeMemory memory) {
-        digest = 0;
+        changed();
         byte[] image = image(memory);
         EntryBytes slots = memory.slots.clear();
         for (int index = from; index < count; index++) {
@@ -246,7 +238,7 @@ final class Leaf extends Node {
     }
 
     void remove(int from, int to, TreeMemory memory) {
-        digest = 0;
+        changed();
         for (int index = from; index < to; index++) {
             usedBytes -= SLOT_SIZE + sizeOf(index);
         }
@@ -280,7 +272,7 @@ final class Leaf extends Node {
     }
 
     private Region fill(byte[] bytes, int from, int to, int capacityMin, TreeMemory memory) {
-        digest = 0;
+        changed();
         int found = 0;
         for (int at = from; at < to; at += Entries.size(Entries.head(bytes, at))) {
             found++;

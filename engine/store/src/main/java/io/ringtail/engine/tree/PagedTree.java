@@ -315,6 +315,7 @@ public final class PagedTree extends Tree {
             if (found >= 0 || page.isLeaf()) {
                 run = page.run;
                 index = found;
+                forgetEntry();
                 return found >= 0 && !run.has(found, Run.REMOVES);
             }
         }
@@ -337,17 +338,13 @@ public final class PagedTree extends Tree {
         Objects.checkIndex(rank, count);
         index = root.isLeaf() ? (int) rank : window.seek(root, rank, draft);
         run = root.isLeaf() ? rootRun : window.run;
+        forgetEntry();
         return this;
     }
 
     @Override
-    byte[] entry() {
-        return run.bytes;
-    }
-
-    @Override
-    int entryOffset() {
-        return run.size(0, index);
+    void readEntry() {
+        show(run.bytes, run.size(0, index));
     }
 
     @Override
@@ -463,6 +460,7 @@ public final class PagedTree extends Tree {
         changed();
         window.changed(encodedEntry, Integer.BYTES, keySize, added);
         rootRun.put(encodedEntry, size, root.isLeaf(), undo);
+        forgetEntry();
         count += added;
         changedKeys++;
         balanceBeyond(BULK_TIMES * shape.rootBytes());

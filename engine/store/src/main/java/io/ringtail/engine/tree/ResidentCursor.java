@@ -36,8 +36,7 @@ public final class ResidentCursor<T> extends Tree {
     private final PageReader pages;
     private final Meter meter;
 
-    /** The entry that it stands at, once somebody has asked; else empty. */
-    private final EntryBytes current = new EntryBytes();
+    private final LeafReader reader = new LeafReader();
 
     private final EntryBytes made = new EntryBytes();
     private final EntryBytes largeValue = new EntryBytes();
@@ -59,9 +58,6 @@ public final class ResidentCursor<T> extends Tree {
 
     private int moveCount;
 
-    /** A scan has had the leaf's entries before this index brought into the processor's caches. */
-    private int touchedEnd;
-
     public ResidentCursor(TreeJournal<T> journal, PageReader pages, Meter meter) {
         this.journal = journal;
         this.pages = pages;
@@ -81,6 +77,7 @@ public final class ResidentCursor<T> extends Tree {
         hlc = changeHlc;
         isEmptied = false;
         hashedBytes = 0;
+        reader.endScan();
         leafRank = -1;
     }
 
@@ -146,7 +143,8 @@ public final class ResidentCursor<T> extends Tree {
         leaf = found;
         leafRank = -1;
         index = found.search(key.array(), 0, key.size());
-        current.clear();
+        reader.endScan();
+        forgetEntry();
         return index >= 0;
     }
 
@@ -159,21 +157,27 @@ public final class ResidentCursor<T> extends Tree {
 
     @Override
     public Tree seek(long rank) {
-        ResidentTree of = settled();
-        Objects.checkIndex(rank, count());
-        if (leafRank < 0 || moveCount != of.moveCount || rank < leafRank || rank - leafRank >= leaf().count) {
+        if (!isInLeaf(rank)) {
             descend(rank);
-            touchedEnd = 0;
-        } else if (rank - leafRank == index + 1 && index + 1 >= touchedEnd) {
-            touchedEnd = leaf().touchFrom(index + 1);
         }
         index = (int) (rank - leafRank);
-        current.clear();
+        reader.movesTo(rank);
+        forgetEntry();
         return this;
     }
 
-    private void descend(long rank) {
+    private boolean isInLeaf(long rank) {
         ResidentTree of = tree();
+        return leafRank >= 0
+                && rank >= leafRank
+                && rank - leafRank < leaf().count
+                && moveCount == of.moveCount
+                && of.removals.isEmpty();
+    }
+
+    private void descend(long rank) {
+        ResidentTree of = settled();
+        Objects.checkIndex(rank, count());
         Node node = of.root;
         long first = 0;
         long count = of.count;
@@ -228,16 +232,10 @@ public final class ResidentCursor<T> extends Tree {
     // ---- the entry that it stands at
 
     @Override
-    byte[] entry() {
-        if (current.size() == 0) {
-            meter.spends(leaf().copy(index, current));
-        }
-        return current.array();
-    }
-
-    @Override
-    int entryOffset() {
-        return 0;
+    void readEntry() {
+        int offset = reader.read(leaf(), index);
+        show(reader.array(), offset);
+        meter.spends(Entries.size(Entries.head(reader.array(), offset)));
     }
 
     @Override
@@ -246,14 +244,15 @@ public final class ResidentCursor<T> extends Tree {
         meter.spends(size);
         largeValue.clear().makeRoom(size);
         // A write-back may have stored the value since the entry was copied.
-        int ignored = leaf().copy(index, current.clear());
-        long block = Entries.block(entry(), 0);
-        byte[] unsaved = draft == null ? null : draft.value(Entries.valueId(entry(), 0));
+        int ignored = leaf().copy(index, made.clear());
+        long block = Entries.block(made.array(), 0);
+        PageId id = Entries.valueId(made.array(), 0);
+        byte[] unsaved = draft == null ? null : draft.value(id);
         if (unsaved != null) {
             return unsaved;
         }
         if (block == 0) {
-            ByteBuffer stored = pages.read(Entries.valueId(entry(), 0));
+            ByteBuffer stored = pages.read(id);
             PageFormat.check(stored.remaining() == size, "a value has another size than its entry says");
             stored.get(largeValue.array(), 0, size);
         } else {
@@ -270,6 +269,7 @@ public final class ResidentCursor<T> extends Tree {
     // ---- changing
 
     private EntryBytes delta() {
+        reader.endScan();
         return journal.deltaOf(Objects.requireNonNull(owner), tree(), hlc);
     }
 
@@ -300,7 +300,7 @@ public final class ResidentCursor<T> extends Tree {
         if (draft == null) {
             TreeDelta.add(delta, key, value, offset, size);
         } else {
-            draft.put(made.array(), null);
+            draft.add(made.array());
         }
         tree().insert(leaf(), ~index, made.array(), 0, made.size());
         journal.added(key.array(), 0, key.size());
@@ -338,15 +338,15 @@ public final class ResidentCursor<T> extends Tree {
         int keySize = keySize();
         Leaf at = leaf();
         EntryBytes delta = delta();
-        makeEntry(entry(), Entries.HEAD_SIZE, keySize, value, offset, size);
+        makeEntry(entry(), keyOffset(), keySize, value, offset, size);
         if (draft == null) {
             TreeDelta.replace(delta, currentRank(), value, offset, size);
         } else {
-            draft.put(made.array(), entry());
+            draft.replace(made.array(), entry(), entryOffset());
         }
         tree().touch(at);
         journal.removes(at, index);
-        if (made.size() == current.size()) {
+        if (made.size() == at.sizeOf(index)) {
             at.overwrite(index, made.array(), 0, made.size());
         } else {
             tree().remove(at, index, index + 1);
@@ -387,6 +387,7 @@ public final class ResidentCursor<T> extends Tree {
     @Override
     public void removeAll() {
         isEmptied = true;
+        leafRank = -1;
     }
 
     @Override

@@ -14,6 +14,13 @@ import java.util.function.ToLongFunction;
 public abstract class Tree {
     public static final int KEY_SIZE_MAX = Run.KEY_SIZE_MAX;
 
+    private static final int UNREAD = -1;
+
+    // The entry that it stands at, in the layout of Entries. It is read when somebody first asks for it.
+    private byte[] entry = {};
+    private int entryOffset = UNREAD;
+    private int head;
+
     Tree() {}
 
     public abstract long count();
@@ -53,16 +60,42 @@ public abstract class Tree {
 
     // ---- the entry that it stands at
 
-    /** The array that has the entry, in the layout of {@link Entries}. */
-    abstract byte[] entry();
+    /** Has to call {@link #show} with the entry. */
+    abstract void readEntry();
 
-    abstract int entryOffset();
+    final void show(byte[] array, int offset) {
+        entry = array;
+        entryOffset = offset;
+        head = Entries.head(array, offset);
+    }
+
+    /** The tree stands at another entry, or has changed. */
+    final void forgetEntry() {
+        entryOffset = UNREAD;
+    }
+
+    private void maybeReadEntry() {
+        if (entryOffset == UNREAD) {
+            readEntry();
+        }
+    }
+
+    final byte[] entry() {
+        maybeReadEntry();
+        return entry;
+    }
+
+    final int entryOffset() {
+        maybeReadEntry();
+        return entryOffset;
+    }
 
     /** Returns an array that begins with the value of an external entry. */
     abstract byte[] readLargeValue();
 
     private int head() {
-        return Entries.head(entry(), entryOffset());
+        maybeReadEntry();
+        return head;
     }
 
     public final byte[] keyArray() {
@@ -83,17 +116,16 @@ public abstract class Tree {
 
     /** Each call reads a large value anew. */
     public final byte[] valueArray() {
-        return Entries.isExternal(head()) ? readLargeValue() : entry();
+        return Entries.isExternal(head()) ? readLargeValue() : entry;
     }
 
     public final int valueOffset() {
-        int head = head();
-        return Entries.isExternal(head) ? 0 : keyOffset() + Entries.keySize(head);
+        return Entries.isExternal(head()) ? 0 : entryOffset + Entries.HEAD_SIZE + Entries.keySize(head);
     }
 
     /** Known without reading a large value. */
     public final int valueSize() {
-        return Entries.valueSize(entry(), entryOffset());
+        return Entries.isExternal(head()) ? Entries.valueSize(entry, entryOffset) : Entries.inlineSize(head);
     }
 
     /** The value in an array that stays as it is. */

@@ -290,7 +290,7 @@ class ResidentTreesPropertyTest {
             if (hold(handle, tree)) {
                 List<Model> before = models;
                 int savepoint = residents.savepoint();
-                change(handle.change(++hlc), edit(tree));
+                changeBesideScan(handle, tree);
                 inPlaceCount++;
                 if (random.nextInt(6) == 0) {
                     residents.rollBack(savepoint);
@@ -307,6 +307,19 @@ class ResidentTreesPropertyTest {
             models = committed;
         } else {
             residents.commit();
+        }
+    }
+
+    /** A command may have one tree open twice. A scan must not go on with its copy of a leaf that has changed. */
+    private void changeBesideScan(TreeHandle handle, int tree) {
+        TreeHandle other = new TreeHandle(residents);
+        Tree scan = random.nextInt(10) == 0 && hold(other, tree) ? other.read() : null;
+        for (int rank = 0; scan != null && rank < Math.min(5, scan.count()); rank++) {
+            assertThat(scan.seek(rank).keySize()).isPositive();
+        }
+        change(handle.change(++hlc), edit(tree));
+        if (scan != null) {
+            assertThat(contentOf(scan)).hasToString(models.get(tree).toString());
         }
     }
 

@@ -54,6 +54,16 @@ public final class OpenList extends OpenTree {
         return tree.seek(left ? 0 : size() - 1);
     }
 
+    /** The first index of a value on the way from one index to before another; that other one if there is none. */
+    public long find(byte[] value, long from, long end) {
+        int step = end < from ? -1 : 1;
+        long index = from;
+        while (index != end && !has(index, value)) {
+            index += step;
+        }
+        return index;
+    }
+
     public boolean has(long index, byte[] value) {
         int offset = tree.seek(index).valueOffset();
         return tree.valueSize() == value.length

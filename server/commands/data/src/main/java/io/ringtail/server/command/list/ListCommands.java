@@ -142,10 +142,11 @@ public final class ListCommands {
 
     /** The indexes at which a value stands, from one end on, among so many elements. Found as they are asked for. */
     private static LongStream matches(OpenList list, byte[] value, boolean backwards, long lookedAtMax) {
-        Ranks all = new Ranks(0, list.size());
-        return LongStream.range(0, Math.min(list.size(), lookedAtMax))
-                .map(place -> all.at(place, backwards))
-                .filter(index -> list.has(index, value));
+        long step = backwards ? -1 : 1;
+        long first = backwards ? list.size() - 1 : 0;
+        long end = first + step * Math.min(list.size(), lookedAtMax);
+        return LongStream.iterate(
+                list.find(value, first, end), index -> index != end, index -> list.find(value, index + step, end));
     }
 
     /** The amount of a count of which 0 means no limit. */

@@ -14,6 +14,7 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.EntrySorter;
+import io.ringtail.engine.tree.PrefixSort;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenList;
 import io.ringtail.server.collection.OpenSortedSet;
@@ -206,6 +207,7 @@ final class SortCommand {
         return all.subList((int) ranks.from(), (int) ranks.to());
     }
 
+    /** Leaves out what lies behind the limit. */
     private List<byte[]> sorted(List<byte[]> elements) {
         List<byte @Nullable []> texts = weights.lookUp(call, elements, memory);
         List<Weighed> all = new ArrayList<>(elements.size());
@@ -215,7 +217,32 @@ final class SortCommand {
         Comparator<Weighed> order = byText
                 ? (a, b) -> Arrays.compareUnsigned(a.text, b.text)
                 : Comparator.comparingDouble(Weighed::number).thenComparing(Weighed::element, Arrays::compareUnsigned);
-        return all.stream().sorted(descends ? order.reversed() : order).map(Weighed::element).toList();
+        int count = (int) new Ranks(0, all.size()).limit(skipped, most, false).to();
+        return first(all, count, descends ? order.reversed() : order).stream().map(Weighed::element).toList();
+    }
+
+    /** Sorts only so many. What comes behind the last of those that are kept so far costs one comparison. */
+    private List<Weighed> first(List<Weighed> all, int count, Comparator<Weighed> order) {
+        List<Weighed> kept = new ArrayList<>();
+        Weighed bound = null;
+        for (Weighed each : all) {
+            if (bound == null || order.compare(each, bound) < 0) {
+                kept.add(each);
+            }
+            if (kept.size() > 2L * count) {
+                PrefixSort.sort(kept, this::prefixOf, order);
+                bound = kept.get(count);
+                kept.subList(count, kept.size()).clear();
+            }
+        }
+        PrefixSort.sort(kept, this::prefixOf, order);
+        return kept.subList(0, count);
+    }
+
+    private long prefixOf(Weighed each) {
+        byte[] text = each.text == null ? NOTHING : each.text;
+        long prefix = byText ? PrefixSort.prefixOf(text) : PrefixSort.prefixOf(each.number);
+        return descends ? ~prefix : prefix;
     }
 
     /**
@@ -235,8 +262,7 @@ final class SortCommand {
 
         /** Elements are sorted by their numbers, and then by their bytes. */
         void add(byte[] element, double number) {
-            long bits = Double.doubleToLongBits(number);
-            sorter.add(key.clear().addLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE).add(element), NO_VALUE);
+            sorter.add(key.clear().addLong(PrefixSort.prefixOf(number)).add(element), NO_VALUE);
             count++;
         }
 

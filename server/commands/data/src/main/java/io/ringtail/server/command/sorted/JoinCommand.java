@@ -17,17 +17,12 @@ import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.command.ScratchMemory;
-import java.nio.ByteBuffer;
+import io.ringtail.server.command.sorted.JoinedMembers.Member;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ObjDoubleConsumer;
 import java.util.function.Predicate;
@@ -47,15 +42,6 @@ final class JoinCommand {
 
     private record Input(int key, boolean isPlain, long size) {}
 
-    /** In the order of a sorted set, where both zeros are equal. */
-    @SuppressWarnings("ArrayRecordComponent") // never tested for equality
-    private record Scored(byte[] member, double score) implements Comparable<Scored> {
-        @Override
-        public int compareTo(Scored other) {
-            return score < other.score ? -1 : score > other.score ? 1 : Arrays.compareUnsigned(member, other.member);
-        }
-    }
-
     /** Hashes of members: their upper 32 bits, in {@code [from, to)}. */
     private record Slice(long from, long to) {
         static final long END = 1L << Integer.SIZE;
@@ -63,23 +49,28 @@ final class JoinCommand {
         static Slice of(long index, long count) {
             return new Slice(END * index / count, END * (index + 1) / count);
         }
+
+        double share() {
+            return (double) (to - from) / END;
+        }
     }
 
     private static final int SLICE_MEMBERS = 16_384;
 
-    /** Scanning a plain set costs less than looking members up, unless it has so many times more of them. */
+    /** Storing a member takes about as long as joining so many. */
+    private static final int READS_PER_STORE = 8;
+
+    /** Scanning an input costs less than looking members up, unless it has so many times more of them. */
     private static final int SCANNED_TIMES_MAX = 16;
 
     private final Call call;
     private final Join join;
     private final Result result;
     private final List<Input> inputs = new ArrayList<>();
-    private final Map<ByteBuffer, Double> scores = new HashMap<>();
 
     /** By the argument that names the input. */
     private final double[] weights;
 
-    private ScratchMemory memory;
     private DoubleBinaryOperator aggregate = Double::sum;
 
     /** Whether each member of an input counts as 1, whatever its score. */
@@ -117,7 +108,7 @@ final class JoinCommand {
         this.call = call;
         this.join = join;
         this.result = result;
-        this.memory = new ScratchMemory(call);
+
         this.weights = new double[call.count()];
         Arrays.fill(weights, 1);
     }
@@ -129,6 +120,9 @@ final class JoinCommand {
             // The smallest first: an intersection has no more, and sums are rounded as in Redis.
             inputs.sort(Comparator.comparingLong(Input::size));
         }
+        if (result != Result.STORE) {
+            call.trees().sortedSet().maybeTakeLongToRead(membersMax() / READS_PER_STORE);
+        }
         switch (result) {
             case COUNT -> count();
             case LIST -> list();
@@ -136,18 +130,23 @@ final class JoinCommand {
         }
     }
 
-    /** Leaves the result for one slice in {@link #scores}. */
-    private void join(Slice slice) {
-        scores.clear();
-        memory = new ScratchMemory(call);
-        addAll(inputs.getFirst(), slice);
+    private long membersMax() {
+        return join == Join.UNION ? inputs.stream().mapToLong(Input::size).sum() : inputs.getFirst().size;
+    }
+
+    private JoinedMembers join(Slice slice) {
+        int expected = (int) Math.min(inputs.getFirst().size, SLICE_MEMBERS);
+        JoinedMembers joined = new JoinedMembers(new ScratchMemory(call), expected);
+        addAll(joined, inputs.getFirst(), slice);
         for (Input input : inputs.subList(1, inputs.size())) {
             if (join == Join.UNION) {
-                addAll(input, slice);
+                addAll(joined, input, slice);
             } else {
-                filterBy(input, slice);
+                findAll(joined, input, slice);
+                joined.keep(join == Join.INTER);
             }
         }
+        return joined;
     }
 
     private void readInputs() {
@@ -201,70 +200,80 @@ final class JoinCommand {
         return Double.isNaN(score) ? 0 : score;
     }
 
-    private void addAll(Input input, Slice slice) {
-        double weight = weights[input.key];
+    private double weighed(Input input, double score) {
+        return weights[input.key] * (countsMembers ? 1 : score);
+    }
+
+    private void combine(Member member, double score) {
+        member.score = numberOrZero(aggregate.applyAsDouble(member.score, score));
+        member.isFound = true;
+    }
+
+    private void addAll(JoinedMembers joined, Input input, Slice slice) {
+        scan(input, slice, (named, stored) -> {
+            double score = numberOrZero(weighed(input, stored));
+            if (joined.find(named) instanceof Member known) {
+                combine(known, score);
+            } else {
+                joined.add(named, score);
+            }
+        });
+    }
+
+    /** The taker gets each member with its score. The member is valid during the call. */
+    private void scan(Input input, Slice slice, ObjDoubleConsumer<Member> taker) {
+        Member named = new Member();
+        if (input.size == 0) {
+            return;
+        }
         if (input.isPlain) {
-            forEachOfPlain(input, slice, member -> add(member, weight));
+            try (RecordCursor cursor = plain(input.key).scan(slice.from << Integer.SIZE, Integer.MAX_VALUE)) {
+                while (cursor.next() && MemberKeys.hash(cursor.key()) >>> Integer.SIZE < slice.to) {
+                    Key key = cursor.key();
+                    int hash = (int) (MemberKeys.hash(key) >>> Integer.SIZE);
+                    int offset = MemberKeys.memberOffset(key);
+                    taker.accept(named.set(hash, key.bytes(), offset, key.size() - offset), 1);
+                }
+            }
             return;
         }
         OpenSortedSet set = SortedSetCommands.open(call, input.key, READ);
         long end = slice.to == Slice.END ? set.size() : set.countBelowHash((int) slice.to);
         for (long place = slice.from == 0 ? 0 : set.countBelowHash((int) slice.from); place < end; place++) {
-            int ignored = set.atHashed(place);
-            add(set.member(), countsMembers ? weight : numberOrZero(weight * set.score()));
+            int hash = set.atHashed(place);
+            double score = set.score();
+            taker.accept(named.set(hash, set.memberArray(), set.memberOffset(), set.memberSize()), score);
         }
     }
 
-    private void forEachOfPlain(Input input, Slice slice, Consumer<byte[]> taker) {
-        if (input.size == 0) {
-            return;
-        }
-        try (RecordCursor cursor = plain(input.key).scan(slice.from << Integer.SIZE, Integer.MAX_VALUE)) {
-            while (cursor.next() && MemberKeys.hash(cursor.key()) >>> Integer.SIZE < slice.to) {
-                Key member = cursor.key();
-                taker.accept(Arrays.copyOfRange(member.bytes(), MemberKeys.memberOffset(member), member.size()));
-            }
-        }
-    }
-
-    private void add(byte[] member, double score) {
-        int before = scores.size();
-        scores.merge(ByteBuffer.wrap(member), score, (a, b) -> numberOrZero(aggregate.applyAsDouble(a, b)));
-        if (scores.size() > before) {
-            memory.keep(member);
-        }
-    }
-
-    /** Keeps the members that the input has too, or for a difference those that it has not. */
-    private void filterBy(Input input, Slice slice) {
-        ToDoubleFunction<byte[]> scoreOf =
-                input.isPlain ? lookUpInPlain(input, slice) : SortedSetCommands.open(call, input.key, READ)::find;
-        scores.entrySet().removeIf(entry -> {
-            double score = scoreOf.applyAsDouble(entry.getKey().array());
-            if (join == Join.INTER) {
-                double weighed = weights[input.key] * (countsMembers ? 1 : score);
-                entry.setValue(numberOrZero(aggregate.applyAsDouble(entry.getValue(), weighed)));
-            }
-            return Double.isNaN(score) == (join == Join.INTER);
-        });
-    }
-
-    private ToDoubleFunction<byte[]> lookUpInPlain(Input input, Slice slice) {
-        if (call.data().bulk().isInBackground() && input.size <= SCANNED_TIMES_MAX * inputs.getFirst().size) {
-            Set<ByteBuffer> common = new HashSet<>();
-            forEachOfPlain(input, slice, member -> {
-                if (scores.containsKey(ByteBuffer.wrap(member))) {
-                    common.add(ByteBuffer.wrap(member));
+    /** Marks the members that the input has too. An intersection takes their scores. */
+    private void findAll(JoinedMembers joined, Input input, Slice slice) {
+        // An event loop would have to fetch all of a plain set.
+        boolean mayScan = !input.isPlain || call.data().bulk().isInBackground();
+        if (mayScan && input.size * slice.share() <= (double) SCANNED_TIMES_MAX * joined.all().size()) {
+            scan(input, slice, (named, score) -> {
+                if (joined.find(named) instanceof Member known) {
+                    combine(known, weighed(input, score));
                 }
             });
-            return member -> common.contains(ByteBuffer.wrap(member)) ? 1 : Double.NaN;
+            return;
         }
-        int key = input.key;
-        OpenCollection set = plain(key);
+        ToDoubleFunction<byte[]> scoreOf =
+                input.isPlain ? lookUpInPlain(joined, input) : SortedSetCommands.open(call, input.key, READ)::find;
+        for (Member member : joined.all()) {
+            double score = scoreOf.applyAsDouble(member.name());
+            if (!Double.isNaN(score)) {
+                combine(member, weighed(input, score));
+            }
+        }
+    }
+
+    private ToDoubleFunction<byte[]> lookUpInPlain(JoinedMembers joined, Input input) {
+        OpenCollection set = plain(input.key);
         Key header = set.key();
         Predicate<byte[]> fits = member -> set.fits(member.length);
         if (set.isLarge()) {
-            Key[] members = scores.keySet().stream().map(ByteBuffer::array).filter(fits)
+            Key[] members = joined.all().stream().map(Member::name).filter(fits)
                     .map(member -> MemberKeys.set(new Key(), header, CollectionType.SET.id(), member, 0, member.length))
                     .toArray(Key[]::new);
             set.expect(members, members.length);
@@ -272,34 +281,30 @@ final class JoinCommand {
         return member -> fits.test(member) && set.find(member, 0, member.length) ? 1 : Double.NaN;
     }
 
-    private void inOrder(ObjDoubleConsumer<byte[]> taker) {
-        List<Scored> all = new ArrayList<>(scores.size());
-        scores.forEach((member, score) -> all.add(new Scored(member.array(), score)));
-        all.sort(null);
-        all.forEach(each -> taker.accept(each.member, each.score));
-    }
-
     private void count() {
-        join(Slice.of(0, 1));
-        call.reply().integer(countedMax == 0 ? scores.size() : Math.min(countedMax, scores.size()));
+        int count = join(Slice.of(0, 1)).all().size();
+        call.reply().integer(countedMax == 0 ? count : Math.min(countedMax, count));
     }
 
     private void list() {
-        join(Slice.of(0, 1));
+        List<Member> members = join(Slice.of(0, 1)).sorted();
         Listing listing = Listing.of(call.reply(), withScores);
-        listing.begin(call.reply(), scores.size());
-        inOrder((member, score) -> listing.add(call.reply(), member, 0, member.length, score));
+        listing.begin(call.reply(), members.size());
+        for (Member each : members) {
+            listing.add(call.reply(), each.name(), 0, each.name().length, each.score);
+        }
     }
 
     private void store() {
-        long members = join == Join.UNION ? inputs.stream().mapToLong(Input::size).sum() : inputs.getFirst().size;
+        long members = membersMax();
         OpenSortedSet made = call.otherTrees().sortedSet();
         made.maybeTakeLong(members);
         long slices = call.data().bulk().isInBackground() ? 1 + members / SLICE_MEMBERS : 1;
         try (OpenSortedSet.Loader loader = made.load()) {
             for (long i = 0; i < slices; i++) {
-                join(Slice.of(i, slices));
-                scores.forEach((member, score) -> loader.add(member.array(), 0, member.capacity(), score));
+                for (Member each : join(Slice.of(i, slices)).all()) {
+                    loader.add(each.name(), 0, each.name().length, each.score);
+                }
             }
             boolean ignored = call.open(made, 1, REPLACE);
             loader.finish();
