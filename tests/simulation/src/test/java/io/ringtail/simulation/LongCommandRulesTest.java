@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.message.MessageType;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Long scripts and entries in chunks, one step after the other. */
@@ -17,6 +18,33 @@ final class LongCommandRulesTest {
 
             assertThat(reply).isEqualTo("5 1 1 1 1 1");
             assertThat(stage.ask(0, "EXISTS h")).isEqualTo("0");
+        }
+    }
+
+    /** After a timeout the entries would be gone, or pending for a consumer that has never seen them. */
+    @Test
+    void aForwardedCommandThatTakesManyElementsIsAwaitedBeyondTheTimeouts() {
+        try (Stage stage = new Stage(Set.of())) {
+            String tag = "{" + stage.keysLedBy(0).getFirst() + "}";
+            String fill = "XADD @s 1-# f v;RPUSH @l 1-#;ZADD @z # 1-#".replace("@", tag);
+            IntStream.rangeClosed(1, 150).forEach(i -> stage.insist(0, fill.replace("#", Integer.toString(i))));
+            assertThat(stage.insist(0, "XGROUP CREATE " + tag + "s g 0")).isEqualTo("OK");
+
+            for (String command : List.of(
+                    "XREADGROUP GROUP g a BLOCK 1 STREAMS @s >",
+                    "XREADGROUP GROUP g a STREAMS @s 0",
+                    "XAUTOCLAIM @s g b 0 0 COUNT 149",
+                    "LPOP @l 149",
+                    "BZMPOP 1 1 @z MIN COUNT 149")) {
+                // Simulated work takes no time, so a script keeps the leader from answering.
+                var _ = stage.send(0, Requests.longScript(Set.of(tag), List.of("INCR " + tag, "INCR " + tag), 6000));
+                stage.pass(50);
+                var reply = stage.send(1, command.replace("@", tag));
+                stage.pass(4500);
+                assertThat(reply).as(command).isNotDone();
+                stage.passUntil(reply::isDone);
+                assertThat(reply.join()).as(command).contains("1-1 ", "1-149");
+            }
         }
     }
 

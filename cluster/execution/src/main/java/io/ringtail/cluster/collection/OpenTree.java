@@ -29,6 +29,9 @@ public abstract class OpenTree {
 
     private static final int SAMPLED_ENTRIES = 16;
 
+    /** About how many times faster an entry changes in a resident than in pages. */
+    private static final int RESIDENT_SPEEDUP = 4;
+
     /** The tree of the key that was opened last. */
     protected Tree tree;
 
@@ -260,6 +263,11 @@ public abstract class OpenTree {
         if (overlay.bulk.isLong(entries, 0)) {
             overlay.bulk.takeLong();
         }
+    }
+
+    /** The same for changes of single entries. A resident gives up by itself, but only after much work in vain. */
+    public final void maybeTakeLongToChange(long entries) {
+        maybeTakeLong(isResident() ? entries / RESIDENT_SPEEDUP : entries);
     }
 
     /** The same for a command that only reads. It goes to a worker, unless it is in the exclusive section. */

@@ -44,9 +44,6 @@ import io.ringtail.server.session.Tracker;
  */
 final class JobPlacement {
 
-    /** How long a leader is waited for that may be running a command in the background. A silent link ends sooner. */
-    private static final long LONG_COMMAND_MILLIS = 3_600_000;
-
     private final Execution execution;
     private final Runner runner;
     private final LocalRuns local;
@@ -84,11 +81,9 @@ final class JobPlacement {
         }
     }
 
-    /** Notes what the scripts and the long commands of a job need. Returns false if the job has to be postponed. */
+    /** Notes what the scripts of a job need. Returns false if the job has to be postponed. */
     private boolean describeScripts(Job job) {
-        if (job.has(CommandFlag.MAY_TAKE_LONG)) {
-            job.findings().mayTakeMillis(LONG_COMMAND_MILLIS);
-        }
+
         if (!job.hasScripts()) {
             return true;
         }

@@ -11,7 +11,6 @@ import io.ringtail.server.command.CommandException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** One {@code XCLAIM} or {@code XAUTOCLAIM}. Made for the command; confined to its thread. */
 final class Claim {
@@ -105,17 +104,30 @@ final class Claim {
             }
         }
         ConsumerGroup group = PendingCommands.group(call, CHANGE);
-        Stream<Pending> pending = group.pendingOf(null, first, StreamId.MAX).stream();
-        List<StreamId> ids = pending.limit(LOOKED_AT_TIMES * most + 1).map(Pending::id).toList();
-        int next = 0;
-        while (next < Math.min(ids.size(), LOOKED_AT_TIMES * most) && claimed.size() + deleted.size() < most) {
-            claim(group, ids.get(next++));
-        }
+        stream.maybeTakeLongToChange(Math.min(most, group.pendingOf(null, first, StreamId.MAX).size()));
+        StreamId next = claimFrom(group, first, most);
         call.reply().arrayHeader(3);
-        call.reply().bulk((next < ids.size() ? ids.get(next) : StreamId.ZERO).toString());
+        call.reply().bulk(next.toString());
         finish(group);
         call.reply().arrayHeader(deleted.size());
         deleted.forEach(id -> call.reply().bulk(id.toString()));
+    }
+
+    /** Returns the id at which the next call goes on; 0-0 behind the last pending entry. */
+    private StreamId claimFrom(ConsumerGroup group, StreamId first, long most) {
+        StreamId next = first;
+        for (long looks = LOOKED_AT_TIMES * most; looks > 0 && claimed.size() + deleted.size() < most; ) {
+            long count = Math.min(looks, most - claimed.size() - deleted.size());
+            List<Pending> pending = group.pendingOf(null, next, StreamId.MAX);
+            List<StreamId> ids = pending.stream().limit(count + 1).map(Pending::id).toList();
+            ids.stream().limit(count).forEach(id -> claim(group, id));
+            if (ids.size() <= count) {
+                return StreamId.ZERO;
+            }
+            next = ids.getLast();
+            looks -= count;
+        }
+        return next;
     }
 
     private void claim(ConsumerGroup group, StreamId id) {

@@ -4,6 +4,7 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.BLOCKING;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
+import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * One {@code XREAD} or {@code XREADGROUP}. It answers at once; see {@link Taking}. Made for the command; confined to
@@ -60,7 +60,7 @@ final class StreamRead {
                         "Reads the entries behind given ids, or waits for some.",
                         "[COUNT count] [BLOCK milliseconds] STREAMS key [key ...] id [id ...]");
         table.add("xreadgroup", -7, call -> new StreamRead(call, true).run())
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
+                .flags(WRITE, CHANGES_COLLECTION, BLOCKING, MAY_TAKE_LONG)
                 .keyFinder(StreamRead::keys)
                 .taking(CollectionType.STREAM, Taking.Form.READ)
                 .docs("5.0.0", "O(M log N), M entries",
@@ -264,6 +264,7 @@ final class StreamRead {
 
     private boolean deliver(int key, ConsumerGroup group, byte[] consumer, List<Pending> claimed) {
         Ranks indexes = behind(group.deliveredId(), most < 0 ? most : most - claimed.size());
+        stream.maybeTakeLongToChange(indexes.count());
         if (!(claimMillis < 0 ? replyEntries(key, indexes) : replyWithClaimed(key, claimed, indexes))) {
             return false;
         }
@@ -295,8 +296,10 @@ final class StreamRead {
     }
 
     private boolean deliverAgain(int key, ConsumerGroup group, byte[] consumer, StreamId first) {
-        Stream<Pending> all = group.pendingOf(consumer, first, StreamId.MAX).stream();
-        List<Pending> pending = all.limit(most < 0 ? Long.MAX_VALUE : most).toList();
+        List<Pending> all = group.pendingOf(consumer, first, StreamId.MAX);
+        long count = most < 0 ? all.size() : Math.min(most, all.size());
+        stream.maybeTakeLongToChange(count);
+        List<Pending> pending = all.stream().limit(count).toList();
         replyKey(key);
         reply.arrayHeader(pending.size());
         for (Pending entry : pending) {
