@@ -21,10 +21,12 @@ public final class DoubleText {
         if (value == 0) {
             return 1 / value < 0 ? "-0" : "0";
         }
-        if (Math.abs(value) <= MAX_INTEGER && value == Math.rint(value)) {
-            return Long.toString((long) value);
-        }
-        return fraction(value);
+        return isInteger(value) ? Long.toString((long) value) : fraction(value);
+    }
+
+    /** Whether it is spelt as the same {@code long} is. Zero may have a sign. */
+    static boolean isInteger(double value) {
+        return value != 0 && Math.abs(value) <= MAX_INTEGER && value == Math.rint(value);
     }
 
     /** The same with an exponent for round whole numbers, too: {@code 1e+8}. Redis' digests have this form. */

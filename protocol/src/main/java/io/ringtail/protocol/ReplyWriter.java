@@ -219,7 +219,11 @@ public final class ReplyWriter {
 
     /** A double; in RESP2 a bulk string of the same digits, spelt as Redis spells them. */
     public void doubleValue(double value) {
-        doubleText(DoubleText.of(value));
+        if (!resp3 && DoubleText.isInteger(value)) {
+            bulk((long) value);
+        } else {
+            doubleText(DoubleText.of(value));
+        }
     }
 
     /** The same of a double that is spelt already. */

@@ -32,6 +32,9 @@ public abstract class OpenTree {
     /** About how many times faster an entry changes in a resident than in pages. */
     private static final int RESIDENT_SPEEDUP = 4;
 
+    /** About how many times faster an entry is scanned than looked up. */
+    private static final int SCAN_SPEEDUP = 8;
+
     /** The tree of the key that was opened last. */
     protected Tree tree;
 
@@ -278,6 +281,11 @@ public abstract class OpenTree {
                 overlay.bulk.takeLong();
             }
         }
+    }
+
+    /** The same for entries that are read in their order. */
+    public final void maybeTakeLongToScan(long entries) {
+        maybeTakeLongToRead(entries / SCAN_SPEEDUP);
     }
 
     /** The same for the removal of a range. A resident tree sends the command away itself, if that takes long. */

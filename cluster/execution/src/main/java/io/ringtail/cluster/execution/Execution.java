@@ -297,6 +297,7 @@ public final class Execution implements AutoCloseable {
     /** Follows such a command, however it has ended. */
     public void endUnlockedRead() {
         overlay.endRead();
+        shared.source().forgetExpected();
         section.endReads();
     }
 

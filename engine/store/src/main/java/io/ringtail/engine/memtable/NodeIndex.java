@@ -398,7 +398,7 @@ final class NodeIndex {
             next = 0;
         }
 
-        /** Goes to the slot that a place leads to; what is in it. */
+        /** Goes to the slot that a place leads to, or past empty slots of its branch. Returns what is in the slot. */
         private int enter(long place) {
             position = place;
             if (nest == 0) {
@@ -407,12 +407,19 @@ final class NodeIndex {
             bits = nest == 0 ? tableBits : NEST_BITS;
             int head = region.getIntAcquire(nest == 0 ? tableSlot(place) : nest + RECORD);
             while (head < 0 && bits > 0) {
+                long branch = bytes(head & ~MARK);
+                // A branch that has fewer bits left to choose by uses only some of its slots.
+                long lastSlot = bits < BRANCH_BITS ? 0 : branch + (4 << BRANCH_BITS) - 4;
                 bits = Math.max(bits - BRANCH_BITS, 0);
-                long at = branchSlot(head, place, bits);
-                if (at == bytes(head & ~MARK)) {
+                long at = branchSlot(head, position, bits);
+                if (at == branch) {
                     warm(at, 1 << BRANCH_BITS);
                 }
-                head = region.getIntAcquire(at);
+                // The places of deltas are times, so their branches are deep and nearly empty.
+                for (head = region.getIntAcquire(at); head == 0 && at < lastSlot; head = region.getIntAcquire(at)) {
+                    at += 4;
+                    position = (position >>> bits) + 1 << bits;
+                }
             }
             return head;
         }

@@ -65,7 +65,8 @@ class PackagingTest {
         Path member = Files.writeString(directory.resolve("member.conf"), "port 1\njoin 10.0.0.1:16379\n");
         Path single = PACKAGING.resolve("ringtail.conf");
         assertThat(output(List.of(link.toString(), "server", single.toString()))).contains(withoutProfiles);
-        for (String naming : List.of(member.toString(), "--config=" + member, "--join=10.0.0.1:16379", "--node-port=1")) {
+        for (String naming :
+                List.of(member.toString(), "--config=" + member, "--join=10.0.0.1:16379", "--node-port=1")) {
             assertThat(output(List.of(link.toString(), "server", naming))).doesNotContain(withoutProfiles);
         }
     }

@@ -126,7 +126,11 @@ final class SortCommand {
 
     /** In the background a command has the locks of the keys that it names, and of no others. */
     private boolean mayLeave() {
-        return destination > 0 && answered.isEmpty() && !weights.namesKeys();
+        return destination > 0 && readsNamedKeysOnly();
+    }
+
+    private boolean readsNamedKeysOnly() {
+        return answered.isEmpty() && !weights.namesKeys();
     }
 
     private void storeAnyNumber() {
@@ -188,6 +192,7 @@ final class SortCommand {
         boolean ignored = call.open(source, 1, READ);
         Ranks ranks = sorts ? new Ranks(0, source.size()) : new Ranks(0, source.size()).limit(skipped, most, descends);
         source.maybeTakeLong(mayLeave() ? ranks.count() : 0);
+        source.maybeTakeLongToScan(readsNamedKeysOnly() ? ranks.count() : 0);
         for (long i = 0; i < ranks.count(); i++) {
             long rank = ranks.at(i, descends && !sorts);
             taker.accept(type == CollectionType.LIST ? list.at(rank).value() : set.at(rank).member());

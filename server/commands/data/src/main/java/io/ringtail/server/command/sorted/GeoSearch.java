@@ -249,9 +249,11 @@ final class GeoSearch {
     private void find(UnaryOperator<byte[]> counting, Consumer<Found> taker) {
         GeoShape area = polygon != null ? polygon : new GeoArea(center, byBox, east * unitMeters, north * unitMeters);
         long count = 0;
+        long scanned = 0;
         for (GeoShape.Cell cell : area.cells()) {
             long end = set.countBelow(cell.to(), false);
             for (long rank = set.countBelow(cell.from(), false); rank < end; rank++) {
+                set.maybeTakeLongToScan(++scanned);
                 GeoPoint point = GeoPoint.ofScore(set.at(rank).score());
                 if (area.contains(point)) {
                     set.maybeTakeLong(destination == 0 ? 0 : count);

@@ -57,9 +57,6 @@ final class JoinCommand {
 
     private static final int SLICE_MEMBERS = 16_384;
 
-    /** Storing a member takes about as long as joining so many. */
-    private static final int READS_PER_STORE = 8;
-
     /** Scanning an input costs less than looking members up, unless it has so many times more of them. */
     private static final int SCANNED_TIMES_MAX = 16;
 
@@ -121,7 +118,7 @@ final class JoinCommand {
             inputs.sort(Comparator.comparingLong(Input::size));
         }
         if (result != Result.STORE) {
-            call.trees().sortedSet().maybeTakeLongToRead(membersMax() / READS_PER_STORE);
+            call.trees().sortedSet().maybeTakeLongToScan(membersMax());
         }
         switch (result) {
             case COUNT -> count();
