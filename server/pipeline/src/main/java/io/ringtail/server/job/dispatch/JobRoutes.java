@@ -25,6 +25,7 @@ import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.messaging.Messaging;
 import io.ringtail.server.session.Tracker;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
@@ -229,9 +230,13 @@ final class JobRoutes {
         if (reachesEverything(job) || plan.isEmpty() || (!hasOne && plan.size() > ORDERED_KEYS_MAX)) {
             return null;
         }
-        return hasOne
-                ? List.of()
-                : plan.stream().map(Key::slot).filter(each -> each != slot).toList();
+        List<Integer> others = hasOne ? List.of() : new ArrayList<>(plan.size());
+        for (int i = 0; !hasOne && i < plan.size(); i++) {
+            if (plan.get(i).slot() != slot) {
+                others.add(plan.get(i).slot());
+            }
+        }
+        return others;
     }
 
     private Way wayOf(Job job, ClientState client) {

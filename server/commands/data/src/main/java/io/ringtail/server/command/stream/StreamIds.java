@@ -60,9 +60,19 @@ final class StreamIds {
         return id;
     }
 
+    /** Digits of other scripts count as letters. */
+    private static boolean hasLetter(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > '9') {
+                return true;
+            }
+        }
+        return false;
+    }
+
     static @Nullable StreamId maybeParse(String text, long missingSequence) {
         int dash = text.indexOf('-');
-        if (text.length() > TEXT_SIZE_MAX || text.chars().anyMatch(c -> c > '9')) {
+        if (text.length() > TEXT_SIZE_MAX || hasLetter(text)) {
             return null;
         }
         try {
