@@ -36,8 +36,10 @@ final class LongCommandRulesTest {
                     "XAUTOCLAIM @s g b 0 0 COUNT 149",
                     "LPOP @l 149",
                     "BZMPOP 1 1 @z MIN COUNT 149")) {
-                // Simulated work takes no time, so a script keeps the leader from answering.
-                var _ = stage.send(0, Requests.longScript(Set.of(tag), List.of("INCR " + tag, "INCR " + tag), 6000));
+                // Simulated work takes no time, so scripts keep the threads for the background busy.
+                for (String key : stage.keysLedBy(0).subList(1, 9)) {
+                    var _ = stage.send(0, Requests.longScript(Set.of(key), List.of("INCR " + key, "GET " + key), 6000));
+                }
                 stage.pass(50);
                 var reply = stage.send(1, command.replace("@", tag));
                 stage.pass(4500);
@@ -45,6 +47,19 @@ final class LongCommandRulesTest {
                 stage.passUntil(reply::isDone);
                 assertThat(reply.join()).as(command).contains("1-1 ", "1-149");
             }
+        }
+    }
+
+    @Test
+    void aBlockedClientTakesManyElementsBeforeTheNextCommand() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(0).getFirst();
+            var blocked = stage.send(0, "BLMPOP 0 1 " + key + " LEFT COUNT 30");
+            stage.pass(500);
+            assertThat(stage.ask(0, "RPUSH " + key + " e".repeat(30) + " last;LPOP " + key))
+                    .isEqualTo("last");
+            stage.passUntil(blocked::isDone);
+            assertThat(blocked).isCompletedWithValue(key + " e".repeat(30));
         }
     }
 

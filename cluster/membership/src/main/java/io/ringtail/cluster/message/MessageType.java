@@ -128,7 +128,9 @@ public enum MessageType {
     DELEGATE(86),
     /** A proposal has found no majority: its holders drop it, so that its commands can run again. */
     RETRACT(88),
-    RETRACT_REPLY(89);
+    RETRACT_REPLY(89),
+    /** Comes before the answer to a request that has turned out to take long. */
+    STILL_RUNNING(91);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

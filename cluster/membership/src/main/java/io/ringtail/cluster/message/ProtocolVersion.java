@@ -140,6 +140,9 @@ public final class ProtocolVersion {
     /** From which on slots stay in sync through a clearing. */
     public static final int DERIVED_BASES = 14;
 
+    /** From which on a node tells the sender of a job that the job runs in the background. */
+    public static final int LONG_JOBS = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

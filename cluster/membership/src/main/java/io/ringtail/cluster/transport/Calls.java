@@ -28,6 +28,9 @@ public final class Calls {
      * log.
      */
     private static final long MEBIBYTE_MILLIS = 100;
+    /** How long a member is waited for that runs a command in the background. A silent link ends sooner. */
+    public static final long LONG_COMMAND_MILLIS = 3_600_000;
+
     private static final int ID_OFFSET = 1;
     public static final int HEADER_SIZE = 9;
     private static final int SPARSE = 16;
@@ -218,6 +221,10 @@ public final class Calls {
             return;
         }
         remove(id);
+        if (type == MessageType.STILL_RUNNING) {
+            await(id, memberId, LONG_COMMAND_MILLIS, pending.callback);
+            return;
+        }
         // A callback may ask again, and this reader be needed: it reads on in one of its own.
         MessageReader body = new MessageReader().wrap(message, offset + HEADER_SIZE, size - HEADER_SIZE);
         try {

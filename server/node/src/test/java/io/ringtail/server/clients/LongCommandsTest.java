@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.GeoCoordinate;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.StreamEntryID;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.args.GeoUnit;
@@ -215,6 +216,26 @@ final class LongCommandsTest {
                             .filter(i -> i % 2 == 1)
                             .boxed()
                             .collect(toMap(Cases::name, i -> i / 10 + 1.0)));
+        }
+
+        @Test
+        void aLongDeliveryMayNameAStreamTwice() {
+            try (Pipeline all = client.pipelined()) {
+                for (int i = 1; i <= COUNT; i++) {
+                    all.sendCommand(Command.XADD, "{d}long", "1-" + i, "f", "v");
+                }
+                for (int i = 1; i <= 3000; i++) {
+                    all.sendCommand(Command.XADD, "{d}short", "1-" + i, "f", "v".repeat(300));
+                }
+                all.sendCommand(Command.XGROUP, "CREATE", "{d}long", "g", "0");
+                all.sendCommand(Command.XGROUP, "CREATE", "{d}short", "g", "0");
+            }
+            String[] arguments = "GROUP g c STREAMS {d}long {d}short {d}short > > 0".split(" ", -1);
+            assertThat((List<?>) client.sendCommand(Command.XREADGROUP, arguments))
+                    .extracting(stream -> ((List<?>) ((List<?>) stream).getLast()).size())
+                    .containsExactly(COUNT, 3000, 3000);
+            assertThat(client.xgroupDelConsumer("{d}long", "g", "c")).isEqualTo(COUNT);
+            assertThat(client.xpending("{d}short", "g").getTotal()).isEqualTo(3000);
         }
 
         /** By rank and by name: each member has an entry for both. */

@@ -219,6 +219,11 @@ public final class Job implements CurrentJob {
         return queued == null ? command().has(flag) : queued.any(command -> command.has(flag));
     }
 
+    @Override
+    public boolean isWoken() {
+        return origin == Origin.RETRY;
+    }
+
     /** Whether it is one command that only reads the keys that it names. */
     public boolean isRead() {
         return queued == null

@@ -95,6 +95,11 @@ public final class Call {
         return Objects.requireNonNull(job, "a command is run outside of a job");
     }
 
+    /** See {@link CurrentJob#isWoken}. */
+    public boolean isWoken() {
+        return job != null && job.isWoken();
+    }
+
     public Caller caller() {
         return job().caller();
     }

@@ -30,4 +30,12 @@ public interface CurrentJob {
 
     /** Has parts run in place of the job. The handler then ends by a restart. */
     void runInParts(Parts parts);
+
+    /**
+     * Whether a write has just brought elements for its blocked client. It has to take them before the next command, so
+     * it should not go to the background.
+     */
+    default boolean isWoken() {
+        return false;
+    }
 }

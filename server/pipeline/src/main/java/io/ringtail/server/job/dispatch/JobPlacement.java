@@ -13,6 +13,7 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.route.Route;
 import io.ringtail.cluster.route.Router;
+import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.view.Obstacle;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
@@ -81,9 +82,11 @@ final class JobPlacement {
         }
     }
 
-    /** Notes what the scripts of a job need. Returns false if the job has to be postponed. */
+    /** Notes what the scripts and the long commands of a job need. Returns false if the job has to be postponed. */
     private boolean describeScripts(Job job) {
-
+        if (job.has(CommandFlag.MAY_TAKE_LONG)) {
+            job.findings().mayTakeMillis(Calls.LONG_COMMAND_MILLIS);
+        }
         if (!job.hasScripts()) {
             return true;
         }

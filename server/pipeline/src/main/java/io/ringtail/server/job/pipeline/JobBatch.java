@@ -61,6 +61,7 @@ public final class JobBatch {
     private long arrivalNanos;
     private boolean isSenderPatient;
     private @Nullable AnswerAhead answerAhead;
+    private @Nullable Runnable askForTime;
 
     public JobBatch(int slot, Client client, List<Job> jobs, Consumer<JobBatch> whenEnded) {
         this.slot = slot;
@@ -90,6 +91,19 @@ public final class JobBatch {
     /** Says that the jobs come from this node, so that no timeout ends the wait for their replies. */
     public void waitsWithoutLimit() {
         isSenderPatient = true;
+    }
+
+    /** Says how the node that has sent the batch is asked to wait beyond its timeout. */
+    public void asksForTimeBy(Runnable question) {
+        askForTime = question;
+    }
+
+    /** The next job goes to the background. After a timeout, what it pops or delivers would reach nobody. */
+    public void takesLong() {
+        if (askForTime != null) {
+            askForTime.run();
+            askForTime = null;
+        }
     }
 
     /** Says how the node that has sent the batch may be answered with the proposal of its last jobs. */

@@ -127,6 +127,9 @@ public final class ForwardedJobs {
             ahead.end(() -> answerJobs(from, id, batch, count));
         });
         dispatcher.busySlots().opened(slot);
+        if (from.version() >= ProtocolVersion.LONG_JOBS) {
+            made.asksForTimeBy(() -> Calls.answer(from, MessageType.STILL_RUNNING, id));
+        }
         if (jobs.size() == count) {
             made.answerAhead(ahead);
         }

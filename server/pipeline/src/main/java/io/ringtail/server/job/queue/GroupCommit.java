@@ -2,6 +2,7 @@ package io.ringtail.server.job.queue;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.ClientState;
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.WriteGroup;
@@ -197,6 +198,9 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         // A run that has got as far as its commit may have begun a group of writes.
         WriteGroup ignored = client.pending.takeGroup();
         sendGuestsBack();
+        if (job.findings().has(Finding.IN_BACKGROUND)) {
+            batch.takesLong();
+        }
         stage = Stage.DUE;
         switch (state) {
             case Wait.CALLBACK -> {

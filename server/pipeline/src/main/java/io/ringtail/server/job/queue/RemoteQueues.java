@@ -8,7 +8,6 @@ import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.transport.Calls;
-import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.pipeline.JobBatch;
@@ -19,9 +18,6 @@ import io.ringtail.server.job.pipeline.Turns;
  * ForwardedJobs} receives them. One for each event loop; confined to it.
  */
 public final class RemoteQueues {
-
-    /** How long a leader is waited for that may be running a command in the background. A silent link ends sooner. */
-    private static final long LONG_COMMAND_MILLIS = 3_600_000;
 
     private final DataLoop links;
     private final Turns turns;
@@ -53,7 +49,13 @@ public final class RemoteQueues {
             // What the client has written before comes before: the jobs read it there.
             links.quorums().endTurn();
         }
-        long timeoutMillis = links.leaders().at.patienceMillis() + extraMillis(batch);
+        long timeoutMillis = links.leaders().at.patienceMillis();
+        for (int i = 0; i < batch.jobs.size(); i++) {
+            timeoutMillis = Math.max(
+                    timeoutMillis,
+                    links.leaders().at.patienceMillis()
+                            + batch.jobs.get(i).findings().extraMillis());
+        }
         boolean isSent;
         try {
             write(
@@ -68,16 +70,6 @@ public final class RemoteQueues {
         if (!isSent) {
             turns.execute(() -> handBack(batch, JobBatch.Rest.MOVED));
         }
-    }
-
-    private static long extraMillis(JobBatch batch) {
-        long millis = 0;
-        for (int i = 0; i < batch.jobs.size(); i++) {
-            Job job = batch.jobs.get(i);
-            millis = Math.max(millis, job.findings().extraMillis());
-            millis = Math.max(millis, job.has(CommandFlag.MAY_TAKE_LONG) ? LONG_COMMAND_MILLIS : 0);
-        }
-        return millis;
     }
 
     /** A batch for an older member has one job. */

@@ -5,7 +5,6 @@ import static io.ringtail.server.command.CommandFlag.BLOCKING;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -31,7 +30,7 @@ final class ListPopCommands {
 
     static void register(CommandTable table) {
         table.addChange("lpop", -2, call -> pop(call, true))
-                .flags(READS_FIRST, FAST, MAY_TAKE_LONG)
+                .flags(READS_FIRST, FAST)
                 .docs("1.0.0", "O(log N + M), M elements taken", "Takes elements from the head of a list.",
                         "key [count]");
         table.addChange("blpop", -3, call -> popFirst(call, true))
@@ -41,7 +40,7 @@ final class ListPopCommands {
                 .docs("2.0.0", "O(K), K keys",
                         "Takes the head of the first list that has one, or waits for it.", "key [key ...] timeout");
         table.addChange("rpop", -2, call -> pop(call, false))
-                .flags(READS_FIRST, FAST, MAY_TAKE_LONG)
+                .flags(READS_FIRST, FAST)
                 .docs("1.0.0", "O(log N + M), M elements taken", "Takes elements from the tail of a list.",
                         "key [count]");
         table.addChange("brpop", -3, call -> popFirst(call, false))
@@ -51,14 +50,14 @@ final class ListPopCommands {
                 .docs("2.0.0", "O(K), K keys",
                         "Takes the tail of the first list that has one, or waits for it.", "key [key ...] timeout");
         table.add("lmpop", -4, call -> popCounted(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, MAY_TAKE_LONG)
+                .flags(WRITE, CHANGES_COLLECTION)
                 .keyFinder(KeyPositions.countedAt(1))
                 .taking(CollectionType.LIST, Taking.Form.COUNTED_POP)
                 .docs("7.0.0", "O(K + M), K keys, M elements",
                         "Takes elements from the first list that has some.",
                         "numkeys key [key ...] <LEFT|RIGHT> [COUNT count]");
         table.add("blmpop", -5, call -> popCounted(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING, MAY_TAKE_LONG)
+                .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
                 .keyFinder(KeyPositions.countedAt(2))
                 .taking(CollectionType.LIST, Taking.Form.COUNTED_POP)
                 .docs("7.0.0", "O(K + M), K keys, M elements", "As LMPOP, or waits for elements.",
@@ -128,7 +127,7 @@ final class ListPopCommands {
     private static void take(Call call, int key, boolean left, long count) {
         OpenList list = call.trees().list();
         int taken = count < 0 ? 1 : new Ranks(0, Math.min(count, list.size())).replyCount();
-        list.maybeTakeLongToChange(taken);
+        list.maybeTakeLongToChange(call.isWoken() ? 0 : taken);
         if (count >= 0) {
             call.reply().arrayHeader(taken);
         }

@@ -105,7 +105,6 @@ final class JoinCommand {
         this.call = call;
         this.join = join;
         this.result = result;
-
         this.weights = new double[call.count()];
         Arrays.fill(weights, 1);
     }

@@ -5,7 +5,6 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.BLOCKING;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -33,7 +32,7 @@ final class PickCommands {
 
     static void register(CommandTable table) {
         table.addChange("zpopmin", -2, call -> pop(call, true))
-                .flags(READS_FIRST, FAST, MAY_TAKE_LONG)
+                .flags(READS_FIRST, FAST)
                 .docs("5.0.0", "O(M log N), M members", "Takes the members with the least scores.", "key [count]");
         table.addChange("bzpopmin", -3, call -> popFirst(call, true))
                 .flags(BLOCKING, FAST)
@@ -42,7 +41,7 @@ final class PickCommands {
                 .docs("5.0.0", "O(log N)", "Takes the member with the least score, or waits for one.",
                         "key [key ...] timeout");
         table.addChange("zpopmax", -2, call -> pop(call, false))
-                .flags(READS_FIRST, FAST, MAY_TAKE_LONG)
+                .flags(READS_FIRST, FAST)
                 .docs("5.0.0", "O(M log N), M members", "Takes the members with the greatest scores.", "key [count]");
         table.addChange("bzpopmax", -3, call -> popFirst(call, false))
                 .flags(BLOCKING, FAST)
@@ -51,14 +50,14 @@ final class PickCommands {
                 .docs("5.0.0", "O(log N)", "Takes the member with the greatest score, or waits for one.",
                         "key [key ...] timeout");
         table.add("zmpop", -4, call -> popCounted(call, false))
-                .flags(WRITE, CHANGES_COLLECTION, MAY_TAKE_LONG)
+                .flags(WRITE, CHANGES_COLLECTION)
                 .keyFinder(KeyPositions.countedAt(1))
                 .taking(CollectionType.SORTED_SET, Taking.Form.COUNTED_POP)
                 .docs("7.0.0", "O(M log N), M members",
                         "Takes members from the first sorted set that has some.",
                         "numkeys key [key ...] <MIN|MAX> [COUNT count]");
         table.add("bzmpop", -5, call -> popCounted(call, true))
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING, MAY_TAKE_LONG)
+                .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
                 .keyFinder(KeyPositions.countedAt(2))
                 .taking(CollectionType.SORTED_SET, Taking.Form.COUNTED_POP)
                 .docs("7.0.0", "O(M log N), M members", "As ZMPOP, or waits for members.",

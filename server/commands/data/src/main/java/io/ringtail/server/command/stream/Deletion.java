@@ -2,7 +2,6 @@ package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 
 import io.ringtail.server.collection.ConsumerGroup;
 import io.ringtail.server.collection.OpenStream;
@@ -32,14 +31,14 @@ final class Deletion {
 
     static void register(CommandTable table) {
         table.addChange("xdelex", -5, call -> new Deletion(call, false).run())
-                .flags(FAST, MAY_TAKE_LONG)
+                .flags(FAST)
                 .docs(
                         "8.2.0",
                         "O(G log N) for each entry, G groups",
                         "Deletes entries, and minds the groups.",
                         "key [KEEPREF|DELREF|ACKED] IDS numids id [id ...]");
         table.addChange("xackdel", -6, call -> new Deletion(call, true).run())
-                .flags(FAST, MAY_TAKE_LONG)
+                .flags(FAST)
                 .docs(
                         "8.2.0",
                         "O(G log N) for each entry, G groups",

@@ -3,7 +3,6 @@ package io.ringtail.server.command.stream;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
 import io.ringtail.engine.record.Key;
@@ -42,13 +41,11 @@ final class GroupCommands {
                 .docs("5.0.0", "O(log N)", "Sets the id behind which a group reads.",
                         "key group id [ENTRIESREAD entries-read]");
         addChange(xgroup, "destroy", 4, GroupCommands::destroy)
-                .flags(MAY_TAKE_LONG)
                 .docs("5.0.0", "O(M), M pending entries", "Removes a group.", "key group");
         addChange(xgroup, "createconsumer", 5, GroupCommands::createConsumer)
                 .flags(DENYOOM)
                 .docs("6.2.0", "O(log N)", "Adds a consumer to a group.", "key group consumer");
         addChange(xgroup, "delconsumer", 5, GroupCommands::deleteConsumer)
-                .flags(MAY_TAKE_LONG)
                 .docs("5.0.0", "O(M), M pending entries", "Removes a consumer and its pending entries.",
                         "key group consumer");
         HelpText.addTo(xgroup);
@@ -138,7 +135,6 @@ final class GroupCommands {
         OpenStream stream = open(call, false);
         ConsumerGroup group = stream.group(call.bytes(GROUP));
         if (group != null) {
-            stream.maybeTakeLongToChange(group.pendingOf(null).size());
             group.destroy();
             stream.commit();
             call.changed(KeyEvent.XGROUP_DESTROY, KEY);

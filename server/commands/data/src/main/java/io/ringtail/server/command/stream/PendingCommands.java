@@ -3,7 +3,6 @@ package io.ringtail.server.command.stream;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READS_FIRST;
 
 import io.ringtail.cluster.collection.OpenTree;
@@ -37,7 +36,7 @@ final class PendingCommands {
                         "key group consumer min-idle-time id [id ...] [IDLE ms] [TIME"
                                 + " unix-time-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID lastid]");
         table.addChange("xautoclaim", -6, call -> new Claim(call).idle())
-                .flags(FAST, MAY_TAKE_LONG)
+                .flags(FAST)
                 .docs("6.2.0", "O(log N) for each entry",
                         "Gives a consumer entries that have been pending for long.",
                         "key group consumer min-idle-time first-id [COUNT count] [JUSTID]");

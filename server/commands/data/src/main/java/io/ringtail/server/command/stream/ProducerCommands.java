@@ -3,7 +3,6 @@ package io.ringtail.server.command.stream;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.server.command.CommandFlag.DENYOOM;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 
 import io.ringtail.server.collection.OpenStream;
 import io.ringtail.server.collection.Producers;
@@ -21,7 +20,7 @@ final class ProducerCommands {
 
     static void register(CommandTable table) {
         table.addChange("xcfgset", -2, ProducerCommands::xcfgset)
-                .flags(FAST, MAY_TAKE_LONG)
+                .flags(FAST)
                 .docs(
                         "8.6.0",
                         "O(M), M remembered messages",

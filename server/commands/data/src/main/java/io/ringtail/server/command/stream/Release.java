@@ -2,7 +2,6 @@ package io.ringtail.server.command.stream;
 
 import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.server.command.CommandFlag.FAST;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 
 import io.ringtail.server.collection.ConsumerGroup;
 import io.ringtail.server.collection.ConsumerGroup.Pending;
@@ -26,7 +25,7 @@ final class Release {
 
     static void register(CommandTable table) {
         table.addChange("xnack", -7, call -> new Release(call).run())
-                .flags(FAST, MAY_TAKE_LONG)
+                .flags(FAST)
                 .docs(
                         "8.8.0",
                         "O(log N) for each entry",

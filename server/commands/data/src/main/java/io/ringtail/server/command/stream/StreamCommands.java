@@ -27,7 +27,7 @@ public final class StreamCommands {
 
     public static void register(CommandTable table) {
         table.addChange("xadd", -5, StreamCommands::xadd)
-                .flags(READS_FIRST, DENYOOM, FAST, MAY_TAKE_LONG)
+                .flags(READS_FIRST, DENYOOM, FAST)
                 .docs("5.0.0", "O(1), and O(M) for M entries trimmed", "Adds an entry to a stream.",
                         "key [NOMKSTREAM] [KEEPREF|DELREF|ACKED] [IDMPAUTO pid|IDMP pid iid] [<MAXLEN|MINID> [=|~]"
                                 + " threshold [LIMIT count]] id field value [field value ...]");

@@ -4,7 +4,6 @@ import static io.ringtail.cluster.collection.OpenTree.Purpose.CHANGE;
 import static io.ringtail.cluster.collection.OpenTree.Purpose.READ;
 import static io.ringtail.server.command.CommandFlag.BLOCKING;
 import static io.ringtail.server.command.CommandFlag.CHANGES_COLLECTION;
-import static io.ringtail.server.command.CommandFlag.MAY_TAKE_LONG;
 import static io.ringtail.server.command.CommandFlag.READONLY;
 import static io.ringtail.server.command.CommandFlag.WRITE;
 
@@ -60,7 +59,7 @@ final class StreamRead {
                         "Reads the entries behind given ids, or waits for some.",
                         "[COUNT count] [BLOCK milliseconds] STREAMS key [key ...] id [id ...]");
         table.add("xreadgroup", -7, call -> new StreamRead(call, true).run())
-                .flags(WRITE, CHANGES_COLLECTION, BLOCKING, MAY_TAKE_LONG)
+                .flags(WRITE, CHANGES_COLLECTION, BLOCKING)
                 .keyFinder(StreamRead::keys)
                 .taking(CollectionType.STREAM, Taking.Form.READ)
                 .docs("5.0.0", "O(M log N), M entries",
@@ -148,6 +147,10 @@ final class StreamRead {
     private void readAll(ReplyWriter out) {
         int answered = 0;
         for (int key = firstKey; key < firstKey + keyCount; key++) {
+            if (key > firstKey && call.data().bulk().isInBackground()) {
+                // A stream may be named twice, and pages in a spill are not readable before this.
+                call.data().bulk().endCommand();
+            }
             boolean ignored = call.open(stream, key, isOfGroup ? CHANGE : READ);
             answered += (isOfGroup ? readAsConsumer(key) : read(key)) ? 1 : 0;
         }
@@ -264,7 +267,7 @@ final class StreamRead {
 
     private boolean deliver(int key, ConsumerGroup group, byte[] consumer, List<Pending> claimed) {
         Ranks indexes = behind(group.deliveredId(), most < 0 ? most : most - claimed.size());
-        stream.maybeTakeLongToChange(indexes.count());
+        stream.maybeTakeLongToChange(call.isWoken() ? 0 : indexes.count());
         if (!(claimMillis < 0 ? replyEntries(key, indexes) : replyWithClaimed(key, claimed, indexes))) {
             return false;
         }
