@@ -128,7 +128,8 @@ class PendingEntriesTest {
         for (int i = 0; i < BulkWrites.LONG_COUNT; i++) {
             run("XADD s * f v");
         }
-        run("XREADGROUP GROUP g c STREAMS s >");
+        // One delivery of them all would need the background, which the tester has not.
+        run("XREADGROUP GROUP g c COUNT 2000 STREAMS s >", "XREADGROUP GROUP g c STREAMS s >");
         tester.expect("RT.XNEXTCLAIM s g 20", ":20");
     }
 
