@@ -152,6 +152,7 @@ public final class PagedTree extends Tree {
     /** Gives up the memory that a long chain has taken. The entries stay. */
     public void trim() {
         rootRun.trim();
+        releaseEntry();
     }
 
     /** Makes a page of any size the root. */

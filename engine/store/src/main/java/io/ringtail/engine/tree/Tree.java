@@ -74,6 +74,12 @@ public abstract class Tree {
         entryOffset = UNREAD;
     }
 
+    /** Also lets go of the entry's array, which may hold a whole chain. */
+    final void releaseEntry() {
+        entry = new byte[0];
+        forgetEntry();
+    }
+
     private void maybeReadEntry() {
         if (entryOffset == UNREAD) {
             readEntry();
