@@ -2,8 +2,12 @@ package io.ringtail.cluster.view;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -20,6 +24,7 @@ public final class ReadVersions {
     private final Predicate<Key> isChecked;
     private final Runnable awaitWriter;
     private final List<Version> versions = new ArrayList<>();
+    private final Set<ByteBuffer> noted = new HashSet<>();
     private boolean hasElementRecords;
 
     /** @param awaitWriter returns when a command that is writing to the store has ended */
@@ -32,7 +37,7 @@ public final class ReadVersions {
         if (key.hasSubkey() || !isChecked.test(key)) {
             return;
         }
-        if (versions.isEmpty() || !versions.getLast().key.isSame(key)) {
+        if (noted.add(ByteBuffer.wrap(Arrays.copyOf(key.bytes(), key.size())))) {
             versions.add(new Version(new Key().setEncoded(key.bytes(), 0, key.size()), read.maxHlc(), read.maxActor()));
             hasElementRecords |= read.hasElementsOutside();
             // The writer of this version may not have written its elements, or its other keys, yet.

@@ -6,11 +6,15 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.server.command.Call;
 import io.ringtail.server.command.ScratchMemory;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +52,11 @@ final class KeyPattern {
             call.data().expect(keys, keys.length);
         }
         boolean isItself = Arrays.equals(pattern, ITSELF.pattern);
+        // A list may repeat an element, and each further read of its key would be a round trip of its own.
+        Map<ByteBuffer, Optional<byte[]>> known = new HashMap<>();
+        Function<ByteBuffer, Optional<byte[]>> reader = each -> keyOf(call, each.array()).map(at -> valueAt(call, at));
         for (byte[] element : elements) {
-            byte[] value = isItself ? element : keyOf(call, element).map(key -> valueAt(call, key)).orElse(null);
+            byte[] value = isItself ? element : known.computeIfAbsent(ByteBuffer.wrap(element), reader).orElse(null);
             if (this != ITSELF) {
                 memory.keep(value == null ? NOTHING : value);
             }

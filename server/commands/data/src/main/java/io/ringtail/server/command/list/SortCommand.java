@@ -192,7 +192,11 @@ final class SortCommand {
         boolean ignored = call.open(source, 1, READ);
         Ranks ranks = sorts ? new Ranks(0, source.size()) : new Ranks(0, source.size()).limit(skipped, most, descends);
         source.maybeTakeLong(mayLeave() ? ranks.count() : 0);
-        source.maybeTakeLongToScan(readsNamedKeysOnly() ? ranks.count() : 0);
+        if (readsNamedKeysOnly()) {
+            source.maybeTakeLongToScan(ranks.count());
+        } else if (call.data().bulk().isLong(ranks.count(), 0)) {
+            source.readsMuch();
+        }
         for (long i = 0; i < ranks.count(); i++) {
             long rank = ranks.at(i, descends && !sorts);
             taker.accept(type == CollectionType.LIST ? list.at(rank).value() : set.at(rank).member());
