@@ -77,6 +77,24 @@ class HyperLogLogAddTest {
         assertThat(value()).isEqualTo(added);
     }
 
+    /** A count of several keys goes by the histogram of the registers. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 5, 31, 32, 40, 51, 63})
+    void aDenseValueCountsAsItsRegistersDo(int value) {
+        tester.run("PFADD k");
+        tester.run("PFDEBUG TODENSE k");
+        int four = value | value << 6 | value << 12 | value << 18;
+        String registers = "\\x%02x\\x%02x\\x%02x".formatted(four & 0xFF, four >> 8 & 0xFF, four >> 16);
+        for (int filled : new int[] {1, 1000, 4096}) {
+            tester.run("SETRANGE k " + (16 + 3 * (4096 - filled)) + " \"" + registers.repeat(filled) + "\"");
+            assertThat(tester.run("PFCOUNT k"))
+                    .isEqualTo(tester.run("PFCOUNT k k"))
+                    .doesNotContain("WRONGTYPE");
+            tester.run(pfadd(filled, 3000));
+            assertThat(tester.run("PFCOUNT k")).isEqualTo(tester.run("PFCOUNT k k"));
+        }
+    }
+
     @Test
     void cachedCountBecomesStaleOnlyWhenRegisterChanges() {
         tester.run(pfadd(0, 3000));

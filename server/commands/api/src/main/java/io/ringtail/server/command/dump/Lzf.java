@@ -1,7 +1,5 @@
 package io.ringtail.server.command.dump;
 
-import java.util.Arrays;
-
 /**
  * LZF, the compression of strings in Redis' serialization. Pure.
  *
@@ -19,7 +17,7 @@ final class Lzf {
     private static final int MAX_DISTANCE = 1 << 13;
     private static final int MAX_MATCH = 264;
     private static final int MIN_MATCH = 3;
-    private static final int HASH_BITS = 14;
+    private static final int HASH_BITS = 12;
 
     private Lzf() {}
 
@@ -74,17 +72,17 @@ final class Lzf {
      * @return how many bytes it took, or 0 when they do not fit
      */
     static int compress(byte[] source, int offset, int size, byte[] into) {
-        // Filling a large table would take longer than compressing a short string.
+        // Clearing a large table would take longer than compressing a short string.
         int[] last = new int[Math.clamp(4L * Integer.highestOneBit(size), 1, 1 << HASH_BITS)];
-        Arrays.fill(last, -1);
+
         int end = offset + size;
         int out = 0;
         int literals = offset;
         int in = offset;
         while (in <= end - MIN_MATCH) {
             int hash = hash(source, in) & last.length - 1;
-            int from = last[hash];
-            last[hash] = in;
+            int from = last[hash] - 1;
+            last[hash] = in + 1;
             if (from < 0 || in - from > MAX_DISTANCE || !sameStart(source, from, in)) {
                 // Where nothing has matched for long, the steps grow.
                 in += 1 + Math.min((in - literals) / MAX_LITERALS, MAX_LITERALS);

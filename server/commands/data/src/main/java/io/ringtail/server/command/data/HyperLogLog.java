@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,19 @@ final class HyperLogLog {
     private static final int INDEX_BITS = 14;
     private static final int RANK_BITS = Long.SIZE - INDEX_BITS;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** A register's weight is 2^-value in fixed point, and this is 1. */
+    private static final long WEIGHT_UNIT = 1L << Integer.SIZE;
+
+    /** Exceeds any sum of the other weights, so that one sum also counts the zeros. */
+    private static final long WEIGHT_OF_ZERO = WEIGHT_UNIT * REGISTERS;
+
+    /** The top bits of eight registers. One element in two billion gets such a value. */
+    private static final long UNWEIGHED_BITS = 0x820820820820L;
+
+    private static final long[] PAIR_WEIGHTS = IntStream.range(0, 1 << 2 * BITS)
+            .mapToLong(pair -> weightOf(pair & MASK) + weightOf(pair >>> BITS))
+            .toArray();
 
     @FunctionalInterface
     interface Runs {
@@ -267,25 +281,37 @@ final class HyperLogLog {
 
     // ---- the estimate
 
-    /** Counts the runs of the sparse form as they are, and three bytes of the dense form at a time. */
     long estimate() {
+        if (isDense()) {
+            return estimateDense(bytes, 0);
+        }
         int[] ofValue = new int[MASK + 1];
-        if (!isDense()) {
-            eachRun((_, count, value) -> ofValue[value] += count);
-            return estimate(ofValue);
-        }
-        // Neighbours often have one value. With counters of their own, no increment waits for the one before.
-        int[] ofLane = new int[4 << BITS];
-        for (int at = HEADER_SIZE; at < DENSE_SIZE; at += 3) {
-            int four = (bytes[at] & 0xFF) | (bytes[at + 1] & 0xFF) << 8 | bytes[at + 2] << 16;
-            for (int lane = 0; lane < 4; lane++) {
-                ofLane[(lane << BITS) + (four >> lane * BITS & MASK)]++;
-            }
-        }
-        for (int i = 0; i < ofLane.length; i++) {
-            ofValue[i & MASK] += ofLane[i];
-        }
+        eachRun((_, count, value) -> ofValue[value] += count);
         return estimate(ofValue);
+    }
+
+    /** Sums two registers at a time. No bit is lost, so the result is that of counting the values. */
+    static long estimateDense(byte[] array, int offset) {
+        long weights = 0;
+        long all = 0;
+        for (int at = offset + wordOffset(0); at <= offset + DENSE_SIZE - Long.BYTES; at += BITS) {
+            long eight = (long) LONG.get(array, at) >>> Short.SIZE;
+            all |= eight;
+            weights += weightOfPair(eight, 0) + weightOfPair(eight, 2);
+            weights += weightOfPair(eight, 4) + weightOfPair(eight, 6);
+        }
+        if ((all & UNWEIGHED_BITS) != 0) {
+            return estimate(new HyperLogLog(Arrays.copyOfRange(array, offset, offset + DENSE_SIZE), 0).registers());
+        }
+        return estimate((double) (weights % WEIGHT_OF_ZERO) / WEIGHT_UNIT, (int) (weights / WEIGHT_OF_ZERO));
+    }
+
+    private static long weightOfPair(long registers, int index) {
+        return PAIR_WEIGHTS[(int) (registers >>> index * BITS) & (PAIR_WEIGHTS.length - 1)];
+    }
+
+    private static long weightOf(int value) {
+        return value == 0 ? WEIGHT_OF_ZERO : WEIGHT_UNIT >>> value;
     }
 
     static long estimate(byte[] registers) {
@@ -302,7 +328,12 @@ final class HyperLogLog {
         for (int value = RANK_BITS; value > 0; value--) {
             sum = (sum + ofValue[value]) / 2;
         }
-        sum += REGISTERS * sigma((double) ofValue[0] / REGISTERS);
+        return estimate(sum, ofValue[0]);
+    }
+
+    /** @param powers the sum of 2^-value over the registers that are not 0 */
+    private static long estimate(double powers, int zeroCount) {
+        double sum = powers + REGISTERS * sigma((double) zeroCount / REGISTERS);
         return Math.round(0.5 / Math.log(2) * REGISTERS * REGISTERS / sum);
     }
 

@@ -100,12 +100,19 @@ final class HyperLogLogCommands {
 
     private static void pfcount(Call call) {
         if (call.count() == 2) {
-            call.reply().integer(read(call, 1).estimate());
+            call.reply().integer(call.readString(call.key(1), call.record()) ? estimate(call, call.record()) : 0);
             return;
         }
         byte[] registers = new byte[HyperLogLog.REGISTERS];
         boolean ignored = unite(call, registers);
         call.reply().integer(HyperLogLog.estimate(registers));
+    }
+
+    private static long estimate(Call call, Record live) {
+        boolean isDense = HyperLogLog.checkIsDense(live.valueArray(), live.valueOffset(), live.valueSize());
+        return isDense && !HyperLogLogSiblings.areIn(live)
+                ? HyperLogLog.estimateDense(live.valueArray(), live.valueOffset())
+                : HyperLogLogSiblings.unite(call, live).estimate();
     }
 
     private static void pfmerge(Call call) {

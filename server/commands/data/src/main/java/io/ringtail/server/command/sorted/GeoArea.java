@@ -17,6 +17,11 @@ record GeoArea(GeoPoint center, boolean isBox, double eastMeters, double northMe
 
     @Override
     public boolean contains(GeoPoint point) {
+        // Most places of the cells fail by their latitude, which needs no sine. One meter more covers any rounding.
+        double radians = Math.toRadians(Math.abs(point.latitude() - center.latitude()));
+        if (radians * GeoPoint.EARTH_RADIUS_METERS > northMeters + 1) {
+            return false;
+        }
         if (!isBox) {
             return center.metersTo(point) <= eastMeters;
         }

@@ -250,11 +250,12 @@ final class GeoSearch {
         GeoShape area = polygon != null ? polygon : new GeoArea(center, byBox, east * unitMeters, north * unitMeters);
         long count = 0;
         long scanned = 0;
+        long size = set.size();
         for (GeoShape.Cell cell : area.cells()) {
-            long end = set.countBelow(cell.to(), false);
-            for (long rank = set.countBelow(cell.from(), false); rank < end; rank++) {
+            long first = set.countBelow(cell.from(), false);
+            for (long rank = first; rank < size && set.at(rank).score() < cell.to(); rank++) {
                 set.maybeTakeLongToScan(++scanned);
-                GeoPoint point = GeoPoint.ofScore(set.at(rank).score());
+                GeoPoint point = GeoPoint.ofScore(set.score());
                 if (area.contains(point)) {
                     set.maybeTakeLong(destination == 0 ? 0 : count);
                     double distance = center.metersTo(point) / unitMeters;
