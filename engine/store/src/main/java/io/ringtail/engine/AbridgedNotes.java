@@ -1,6 +1,7 @@
 package io.ringtail.engine;
 
 import io.ringtail.engine.commitlog.Abridgement;
+import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class AbridgedNotes {
     private final BiPredicate<Key, Record> reader;
     private final Abridgement abridgement = new Abridgement();
     private final Abridgement.Source logged = this::copyLogged;
-    private final Abridgement.Source held = this::copyHeld;
+    private final Abridgement.Source held = new HeldHeaders();
     private final Record read = new Record();
     /** Whether the log has all bases of the note that is being expanded. */
     private boolean areBasesLogged;
@@ -67,20 +68,33 @@ public final class AbridgedNotes {
         return store.parts().memtables.view().active.memtable.copyCausal(key, into, true);
     }
 
-    /** The newest copy in a memtable is nearly always all of a header, and costs no merge with what tables hold. */
-    private int copyHeld(Key key, byte[] into) {
-        int size = copyLogged(key, into);
-        if (size > 0) {
+    private final class HeldHeaders implements Abridgement.Source {
+
+        private final Memtable.Prefetch scratch = new Memtable.Prefetch();
+
+        @Override
+        public void prefetch(Key[] keys, int count) {
+            if (count > 1) {
+                store.parts().memtables.view().active.memtable.prefetch(keys, count, true, scratch);
+            }
+        }
+
+        /** The newest copy in a memtable is nearly always all of a header, and costs no merge with what tables hold. */
+        @Override
+        public int copyHeader(Key key, byte[] into) {
+            int size = copyLogged(key, into);
+            if (size > 0) {
+                return size;
+            }
+            areBasesLogged = false;
+            List<MemtableHandle> all = store.parts().memtables.view().memtables;
+            for (int i = 0; size == 0 && i < all.size(); i++) {
+                size = all.get(i).memtable.copyCausal(key, into, false);
+            }
+            if (size == 0 && reader.test(key, read) && read.isCollection() && read.size() <= into.length) {
+                size = read.encode(into, 0);
+            }
             return size;
         }
-        areBasesLogged = false;
-        List<MemtableHandle> all = store.parts().memtables.view().memtables;
-        for (int i = 0; size == 0 && i < all.size(); i++) {
-            size = all.get(i).memtable.copyCausal(key, into, false);
-        }
-        if (size == 0 && reader.test(key, read) && read.isCollection() && read.size() <= into.length) {
-            size = read.encode(into, 0);
-        }
-        return size;
     }
 }

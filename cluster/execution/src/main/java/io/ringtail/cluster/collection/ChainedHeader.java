@@ -43,7 +43,7 @@ final class ChainedHeader {
         record = header;
         nowMillis = atMillis;
         value = ByteBuffer.wrap(elements.valueArray(), elements.valueOffset(), elements.valueSize());
-        chain = Chain.of(value, new Link(TreeHeader.rootHlc(header), TreeHeader.rootActor(header)));
+        chain = TreeHeader.chain(header, value);
         RootHead ignored = head.read(root());
         return true;
     }

@@ -8,14 +8,18 @@ import io.ringtail.cluster.scan.PausingCursor;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.ElementTracker;
 import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.PlainReads;
 import io.ringtail.engine.Spill;
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.ElementChanges;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.record.ValuePart;
+import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.Iterator;
@@ -270,17 +274,37 @@ public final class CollectionView implements ElementTracker {
         TreeSet<byte[]> found = new TreeSet<>(MemberOrder::compare);
         found.addAll(List.of(NameCursor.ofHeld(key, header, 0, nowMillis).names()));
         Key element = new Key();
+        // Unless the staged header voids more, a set's member stays until it is changed itself. A field may expire.
+        boolean showsStored = CollectionType.of(type) == CollectionType.SET
+                && !before.isEmpty()
+                && before.causal().visibilityHash() == header.causal().visibilityHash();
         Iterator<byte[]> names = Stream.concat(
                         stored.stream(), overlay.changes().elementsOf(key, type))
                 .iterator();
         while (found.size() < wanted && names.hasNext()) {
             byte[] name = names.next();
-            overlay.read(MemberKeys.set(element, key, type, name, 0, name.length), probe, ValuePart.ALL);
-            if (header.hasMember(probe, nowMillis)) {
+            MemberKeys.set(element, key, type, name, 0, name.length);
+            boolean isAsStored = showsStored && !overlay.changes().touch(element);
+            if (Witnesses.ARE_ON && isAsStored) {
+                witness(before, header, element);
+            }
+            if (isAsStored || hasMember(header, element)) {
                 found.add(name);
             }
         }
         return MemberOrder.from(found.toArray(byte[][]::new), fromHash, wanted);
+    }
+
+    private void witness(Record storedHeader, Record header, Key element) {
+        Record stored = new PlainReads(node.store).read(element);
+        long nowMillis = section.nowMillis();
+        Shortcut.UNCHANGED_ELEMENT.compare(
+                element, storedHeader.hasMember(stored, nowMillis), header.hasMember(stored, nowMillis));
+    }
+
+    private boolean hasMember(Record header, Key element) {
+        overlay.read(element, probe, ValuePart.ALL);
+        return header.hasMember(probe, section.nowMillis());
     }
 
     // ---- changing

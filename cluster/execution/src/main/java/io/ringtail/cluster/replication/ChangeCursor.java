@@ -65,6 +65,16 @@ final class ChangeCursor {
         return hasNext;
     }
 
+    /** Reads the key of the first change, and nothing else. Returns false if there is none. */
+    boolean firstKey(LogEntry entry, Key into) {
+        of(entry);
+        if (in.remaining() == 0 || in.readVarint(CLEAR) == CLEAR) {
+            return false;
+        }
+        in.readKey(into);
+        return true;
+    }
+
     private boolean nextUpToRecord() {
         if (in.remaining() == 0) {
             return false;

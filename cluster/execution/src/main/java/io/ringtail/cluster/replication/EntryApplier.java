@@ -17,8 +17,8 @@ final class EntryApplier {
     private final LocalShards node;
     private final EntryLog log;
     private final Notes notes;
-    private final ChangeCursor[] ahead = new ChangeCursor[ReplicaData.PREFETCH_MAX];
-    private final Key[] keysAhead = new Key[ahead.length];
+    private final ChangeCursor each = new ChangeCursor();
+    private final Key[] keysAhead = new Key[ReplicaData.PREFETCH_MAX];
 
     @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
     private int prefetched;
@@ -27,8 +27,7 @@ final class EntryApplier {
         this.log = log;
         this.node = node;
         notes = node.store.notes();
-        Arrays.setAll(ahead, _ -> new ChangeCursor());
-        Arrays.setAll(keysAhead, i -> ahead[i].key);
+        Arrays.setAll(keysAhead, _ -> new Key());
     }
 
     /**
@@ -45,45 +44,44 @@ final class EntryApplier {
         boolean isStored = false;
         try {
             boolean fit = true;
-            for (int next = 0; next < entries.size(); ) {
-                int count = 0;
-                while (count < ahead.length && next < entries.size()) {
-                    count += ahead[count].of(entries.get(next++)).nextToStore(isOwn) ? 1 : 0;
+            for (int i = 0; i < entries.size(); i++) {
+                if (i % keysAhead.length == 0 && i + 1 < entries.size()) {
+                    prefetch(entries, i, isOwn, data);
                 }
-                prefetchLocks(isOwn ? count : 0);
-                data.prefetch(keysAhead, count, true);
-                for (int i = 0; i < count; i++) {
-                    fit &= applyRest(ahead[i], isOwn, noted == null ? 0 : id, stamps, shards, data);
-                }
+                fit &= apply(entries.get(i), isOwn, noted == null ? 0 : id, stamps, shards, data);
             }
             isStored = fit;
             return fit;
         } finally {
+            each.release();
             notes.unquote();
             stamps.endStoring(isStored);
             log.changesEnded.incrementAndGet();
         }
     }
 
-    /** The proposer releases them next. */
-    private void prefetchLocks(int count) {
-        int touched = 0;
-        for (int i = 0; i < count; i++) {
-            touched += node.locks.prefetch(keysAhead[i].slot());
+    private void prefetch(List<LogEntry> entries, int first, boolean isOwn, ReplicaData data) {
+        int count = 0;
+        for (int i = first; i < Math.min(entries.size(), first + keysAhead.length); i++) {
+            count += each.firstKey(entries.get(i), keysAhead[count]) ? 1 : 0;
         }
-        prefetched = touched;
+        // The proposer releases the locks next.
+        for (int i = 0; isOwn && i < count; i++) {
+            prefetched += node.locks.prefetch(keysAhead[i].slot());
+        }
+        data.prefetch(keysAhead, count, true);
     }
 
     /** @param noteId of the proposal in the commit log; 0 if it is not there */
-    private boolean applyRest(
-            ChangeCursor each,
+    private boolean apply(
+            LogEntry entry,
             boolean isOwn,
             long noteId,
             ProposalStamps stamps,
             @Nullable Shards shards,
             ReplicaData data) {
         boolean fit = true;
-        do {
+        for (each.of(entry); each.nextToStore(isOwn); ) {
             if (each.kind == ChangeCursor.CLEAR) {
                 throw new MalformedMessageException("a clearing to apply at once");
             }
@@ -104,8 +102,7 @@ final class EntryApplier {
                 data.apply(each.key, each.record);
             }
             stamps.stored(each.key, each.record);
-        } while (each.nextToStore(isOwn));
-        each.release();
+        }
         return fit;
     }
 }

@@ -4,6 +4,7 @@ import io.ringtail.engine.io.Varints;
 import io.ringtail.engine.record.Difference;
 import io.ringtail.engine.record.Key;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import net.openhft.hashing.LongHashFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class Abridgement {
     private static final int NOTE_BYTES_MAX = 2 << 20;
 
     private static final int VARINT_BYTES_MAX = 5;
+    private static final int KEYS_AHEAD = 16;
     private static final LongHashFunction XXH64 = LongHashFunction.xx();
 
     /** Where earlier headers are found. */
@@ -38,10 +40,14 @@ public final class Abridgement {
          * @return its size; 0 if there is none
          */
         int copyHeader(Key key, byte[] into);
+
+        /** Announces the keys of the next calls, so that the cache misses of their lookups can overlap. */
+        default void prefetch(Key[] keys, int count) {}
     }
 
     private final Difference encoder = new Difference();
     private final Key key = new Key();
+    private final Key[] ahead = Stream.generate(Key::new).limit(KEYS_AHEAD).toArray(Key[]::new);
     private final byte[] base = new byte[Difference.RECORD_BYTES_MAX];
     private final byte[] header = new byte[Difference.RECORD_BYTES_MAX];
     private int[] offsets = new int[16];
@@ -81,7 +87,7 @@ public final class Abridgement {
         for (int i = 0; i < offsetCount; i++) {
             in = note;
             at = offsets[i];
-            readKey();
+            readKey(key);
             int keyEnd = at;
             int size = readSize();
             int differenceSize = difference(size, bases);
@@ -138,9 +144,12 @@ public final class Abridgement {
         note[0] = in[0];
         int written = copyLiteral(note, 1);
         while (at < in.length) {
+            if (offsetCount % ahead.length == 0) {
+                lookAhead(bases);
+            }
             mark(written);
             int keyStart = at;
-            readKey();
+            readKey(key);
             written = put(note, written, in, keyStart, at - keyStart);
             int size = readHeader(bases);
             if (size < 0) {
@@ -153,11 +162,33 @@ public final class Abridgement {
         return note;
     }
 
+    private void lookAhead(Source bases) {
+        int start = at;
+        int count = 0;
+        for (; count < ahead.length && at < in.length; count++) {
+            readKey(ahead[count]);
+            long ignored = readHash();
+            skipPart();
+            skipPart();
+        }
+        at = start;
+        bases.prefetch(ahead, count);
+    }
+
+    private void skipPart() {
+        int size = readSize();
+        at += size;
+    }
+
+    private long readHash() {
+        require(in.length - at >= Long.BYTES, "a hash");
+        at += Long.BYTES;
+        return (long) LogFormat.LONG.get(in, at - Long.BYTES);
+    }
+
     /** Returns the header's size; -1 if the source has no base that yields it. */
     private int readHeader(Source bases) {
-        require(in.length - at >= Long.BYTES, "a hash");
-        long hash = (long) LogFormat.LONG.get(in, at);
-        at += Long.BYTES;
+        long hash = readHash();
         int differenceSize = readSize();
         int size = Difference.apply(base, bases.copyHeader(key, base), in, at, at + differenceSize, header);
         at += differenceSize;
@@ -180,10 +211,10 @@ public final class Abridgement {
         return written + size;
     }
 
-    private void readKey() {
+    private void readKey(Key into) {
         int size = readSize();
         require(LogFormat.isKey(in, at, size), "a key");
-        key.setEncoded(in, at, size);
+        into.setEncoded(in, at, size);
         at += size;
     }
 

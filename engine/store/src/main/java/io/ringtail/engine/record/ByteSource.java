@@ -8,6 +8,7 @@ import static io.ringtail.engine.record.Numbers.LONG;
  */
 final class ByteSource {
     private static final byte[] EMPTY = new byte[0];
+    private static final long CONTINUATION_BITS = 0x8080808080808080L;
 
     private byte[] bytes = EMPTY;
     private int at;
@@ -58,10 +59,11 @@ final class ByteSource {
 
     /** A number from 0 through {@code max}, in as few bytes as it takes. */
     int varint(int max) {
-        // Nearly all are small.
-        if (at < end && bytes[at] >= 0 && bytes[at] <= max) {
-            return bytes[at++];
-        }
+        // Nearly all are small, and this much is inlined.
+        return at < end && bytes[at] >= 0 && bytes[at] <= max ? bytes[at++] : largeVarint(max);
+    }
+
+    private int largeVarint(int max) {
         long value = 0;
         for (int shift = 0; ; shift += 7) {
             int b = u8();
@@ -80,6 +82,17 @@ final class ByteSource {
 
     /** A number of 64 bits, unsigned, in as few bytes as it takes. */
     long varlong() {
+        long word = end - at < Long.BYTES ? -1 : Long.reverseBytes((long) LONG.get(bytes, at));
+        long lastBytes = ~word & CONTINUATION_BITS;
+        int last = Long.numberOfTrailingZeros(lastBytes) / Byte.SIZE;
+        if (lastBytes == 0 || bytes[at + last] == 0) {
+            return varlongByBytes();
+        }
+        at += last + 1;
+        return Long.compress(word & (lastBytes ^ (lastBytes - 1)), ~CONTINUATION_BITS);
+    }
+
+    private long varlongByBytes() {
         long value = 0;
         for (int shift = 0; ; shift += 7) {
             int b = u8();

@@ -21,15 +21,20 @@ import org.jspecify.annotations.Nullable;
 public record Chain(
         Link mark, Link head, int bytes, @Nullable Checkpoint checkpoint) {
     private static final int FORMAT = 2;
-    private static final int SIZE = 1 + 3 * Link.SIZE + 3 * Integer.BYTES;
+    private static final int MARK = 1;
+    private static final int CHECKPOINT = MARK + Link.SIZE;
+    private static final int PAGE_COUNT = CHECKPOINT + Link.SIZE;
+    private static final int STEP_COUNT = PAGE_COUNT + Integer.BYTES;
+    private static final int HEAD = STEP_COUNT + Integer.BYTES;
+    private static final int BYTES = HEAD + Link.SIZE;
+    private static final int SIZE = BYTES + Integer.BYTES;
 
     /** The version of a delta, or of the pages of a tree. */
     public record Link(long hlc, long actor) {
         public static final int SIZE = 2 * Long.BYTES;
 
-        static Link read(ByteBuffer in) {
-            long actor = in.getLong();
-            return new Link(in.getLong(), actor);
+        static Link read(ByteBuffer in, int offset) {
+            return new Link(in.getLong(offset + Long.BYTES), in.getLong(offset));
         }
 
         /** The time comes last, because it changes most: a header is logged as its difference from the last one. */
@@ -67,13 +72,17 @@ public record Chain(
 
     /** Reads the value of a root element. One of format 1 has an empty chain at the element's version. */
     public static Chain of(ByteBuffer root, Link version) {
-        if (!isIn(root)) {
-            return new Chain(version, version, 0, null);
-        }
-        ByteBuffer in = root.slice().position(1);
-        Link mark = Link.read(in);
-        Checkpoint checkpoint = new Checkpoint(Link.read(in), in.getInt(), in.getInt());
-        return new Chain(mark, Link.read(in), in.getInt(), checkpoint.stepCount == 0 ? null : checkpoint);
+        return isIn(root) ? read(root) : new Chain(version, version, 0, null);
+    }
+
+    /** Reads the value of a root element of format 2. */
+    static Chain read(ByteBuffer root) {
+        int at = root.position();
+        int stepCount = root.getInt(at + STEP_COUNT);
+        Checkpoint checkpoint = stepCount == 0
+                ? null
+                : new Checkpoint(Link.read(root, at + CHECKPOINT), root.getInt(at + PAGE_COUNT), stepCount);
+        return new Chain(Link.read(root, at + MARK), Link.read(root, at + HEAD), root.getInt(at + BYTES), checkpoint);
     }
 
     /** The root of format 1 that the value of a root element is, or contains. */

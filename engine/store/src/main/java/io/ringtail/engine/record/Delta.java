@@ -48,12 +48,11 @@ public record Delta(Link version, byte[] value) {
     }
 
     static Link versionOf(Key key) {
-        ByteBuffer subkey = ByteBuffer.wrap(key.bytes(), key.subkeyOffset() + 1, Link.SIZE);
-        return new Link(subkey.getLong(), subkey.getLong());
+        return new Link(key.subkeyPlace(), (long) Numbers.LONG.get(key.bytes(), MemberKeys.memberOffset(key)));
     }
 
     public Link previous() {
-        return Link.read(ByteBuffer.wrap(value));
+        return Link.read(ByteBuffer.wrap(value), 0);
     }
 
     /** In the order in which they were made. */

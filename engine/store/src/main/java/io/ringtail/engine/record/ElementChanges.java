@@ -133,11 +133,13 @@ public final class ElementChanges {
         added += isThere || known != null ? 0 : 1;
     }
 
-    /** {@link #put} of copies of the name and the value, for a collection that begins. */
+    /** {@link #put} of copies of a new name and its value, for a collection that begins. */
     public void putCopy(byte[] name, int nameOffset, int nameSize, byte[] value, int offset, int size, long endMillis) {
         byte[] both = Arrays.copyOfRange(name, nameOffset, nameOffset + nameSize + size);
         System.arraycopy(value, offset, both, nameSize, size);
-        put(both, 0, nameSize, both, nameSize, size, endMillis, false);
+        next(Kind.PUT, both, 0, nameSize, false).value(both, nameSize, size).endMillis = endMillis;
+        bytes += size;
+        added++;
     }
 
     /**

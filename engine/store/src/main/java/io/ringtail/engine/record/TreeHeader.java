@@ -45,7 +45,14 @@ public final class TreeHeader {
 
     /** Of the sole root. */
     public static Chain chain(Record record) {
-        return Chain.of(soleValue(record), new Chain.Link(rootHlc(record), rootActor(record)));
+        return chain(record, soleValue(record));
+    }
+
+    /** The same for a caller that has the root's value. */
+    public static Chain chain(Record record, ByteBuffer value) {
+        return Chain.isIn(value)
+                ? Chain.read(value)
+                : Chain.of(value, new Chain.Link(rootHlc(record), rootActor(record)));
     }
 
     /** Whether a record has a sole root of format 2. Its chain may be empty. */
@@ -86,9 +93,7 @@ public final class TreeHeader {
             Element root = roots.get(i);
             ByteBuffer value = ByteBuffer.wrap(root.valueArray, root.valueOffset, root.valueSize);
             boolean isRoot = CollectionType.of(root.type) instanceof CollectionType type && type.isTree();
-            if (isRoot
-                    && Chain.isIn(value)
-                    && delta.isAfter(Chain.of(value, delta).mark())) {
+            if (isRoot && Chain.isIn(value) && delta.isAfter(Chain.read(value).mark())) {
                 return false;
             }
         }

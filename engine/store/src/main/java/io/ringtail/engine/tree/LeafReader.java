@@ -1,5 +1,8 @@
 package io.ringtail.engine.tree;
 
+import io.ringtail.engine.record.Shortcut;
+import io.ringtail.engine.record.Witnesses;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +49,21 @@ final class LeafReader {
             imaged = leaf;
             changeCount = leaf.changeCount;
         }
-        return EntryBytes.intAt(bytes.array(), Leaf.SLOT_SIZE * index);
+        int offset = EntryBytes.intAt(bytes.array(), Leaf.SLOT_SIZE * index);
+        if (Witnesses.ARE_ON) {
+            witness(leaf, index, offset);
+        }
+        return offset;
+    }
+
+    /** The block of a large value is left out, because readers take that from the leaf. */
+    private void witness(Leaf leaf, int index, int offset) {
+        EntryBytes plain = new EntryBytes();
+        int ignored = leaf.copy(index, plain);
+        int size = Entries.storedSize(Entries.head(plain.array(), 0));
+        Shortcut.LEAF_IMAGE.check(
+                Arrays.equals(bytes.array(), offset, offset + size, plain.array(), 0, size),
+                () -> "entry " + index + " has changed");
     }
 
     byte[] array() {

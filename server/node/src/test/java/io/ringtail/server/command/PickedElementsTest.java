@@ -19,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.Transaction;
 import redis.clients.jedis.params.ScanParams;
+import redis.clients.jedis.params.SortingParams;
 import redis.clients.jedis.resps.ScanResult;
 
 /** Picks and scans of sets and hashes, which take their elements from the header or from buckets in memory. */
@@ -113,6 +116,45 @@ class PickedElementsTest {
             client.copy("hash", "{hash}copy", false);
             assertThat(client.hexpireTime("{hash}copy", "name0", "name599", "name600"))
                     .containsExactly(endSeconds, endSeconds, -2L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aPopFindsOnlyWhatItsTransactionHasLeft(int nodes) {
+        try (Jedis client = client(nodes)) {
+            client.sadd("left", names(0, 300));
+            Transaction removing = client.multi();
+            removing.srem("left", names(3, 300));
+            Response<Set<String>> rest = removing.spop("left", 10);
+            removing.exec();
+            assertThat(rest.get()).containsExactlyInAnyOrder(names(0, 3));
+
+            client.sadd("left", names(0, 300));
+            Transaction replacing = client.multi();
+            replacing.del("left");
+            replacing.sadd("left", names(300, 600));
+            Response<Set<String>> ofNext = replacing.spop("left", 10);
+            replacing.exec();
+            assertThat(ofNext.get()).hasSize(10).isSubsetOf(names(300, 600));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aSortByManyKeysLeavesTheEventLoop(int nodes) {
+        try (Jedis client = client(nodes)) {
+            client.rpush("pushed", names(0, 5000));
+            // A copy has no chain, which would send the read to the leader.
+            client.copy("pushed", "weighed", false);
+            client.set("weight:name77", "-1");
+            awaitPacked(nodes, client, () -> client.lrange("weighed", 0, -1));
+            String before = workerRuns(client);
+
+            assertThat(client.sortReadonly(
+                            "weighed", new SortingParams().by("weight:*").limit(0, 1)))
+                    .containsExactly("name77");
+            assertThat(workerRuns(client)).isNotEqualTo(before);
         }
     }
 

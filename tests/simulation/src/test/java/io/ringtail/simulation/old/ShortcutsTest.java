@@ -63,6 +63,8 @@ final class ShortcutsTest {
         for (int round = 0; round < 3; round++) {
             cluster.awaitSync();
             changeCollections(cluster, round);
+            cluster.ask(0, "SADD picked a b c d e f");
+            cluster.ask(0, "MULTI", "SADD picked g" + round, "SPOP picked", "EXEC", "LRANGE list 0 -1");
             cluster.ask(0, "DEL set", "SADD set a", "SET key0 w");
             cluster.members.awaitCalm();
             new StampWitness(cluster.members).checkStampsAndTrust(List.of("hash", "list", "set", "key0"));

@@ -251,7 +251,7 @@ final class HeldReply implements HeldTurn.Waiter {
 
     /** A read that is repeated may meet the same error again, which is counted already. */
     private void tellReplaced(ByteBuf first, ByteBuf other, boolean isWrite) {
-        if (!ByteBufUtil.equals(first, other)) {
+        if (other.getByte(0) == '-' && !ByteBufUtil.equals(first, other)) {
             owner.heldReplaced(isWrite ? Access.WRITE : Access.READ, other.array(), other.arrayOffset());
         }
     }
