@@ -46,7 +46,7 @@ final class FetchedSource implements Source {
     private final Fetcher fetcher;
     private final BorrowedLocks borrowed;
     private final SnapshotCheck snapshot;
-    
+
     private final Key digestKey = new Key();
     private final Record digest = new Record();
 
@@ -57,7 +57,7 @@ final class FetchedSource implements Source {
         this.snapshot = snapshot;
         this.context = context;
         this.quorums = quorums;
-        
+
     }
 
     @Override
@@ -159,15 +159,23 @@ final class FetchedSource implements Source {
         if (wanted > MemberGathering.BRIEF_MAX && !client.intent.writes() && !client.staysOnLoop()) {
             throw Pause.WORKER.restart();
         }
-        if (client.isPlaced()) {
-            for (MemberGathering gathering : client.fetched.gatherings) {
-                if (gathering.isDone() && gathering.isOf(key, wanted, toChange)) {
-                    snapshot.walked();
-                    return gathering.members();
-                }
-            }
-            long nowMillis = context.section.nowMillis();
-            client.fetched.gatherings.add(new MemberGathering(key, header, fromHash, wanted, toChange, nowMillis));
+        if (!client.isPlaced()) {
+            throw missing(ValuePart.ALL);
+        }
+        long nowMillis = context.section.nowMillis();
+        List<MemberGathering> gatherings = client.fetched.gatherings;
+        MemberGathering done = gatherings.stream()
+                .filter(each -> each.isDone() && each.isOf(key, wanted, toChange))
+                .findFirst()
+                .orElse(null);
+        if (done == null) {
+            gatherings.add(new MemberGathering(key, header, fromHash, wanted, toChange, nowMillis));
+        } else if (done.members(nowMillis) instanceof List<byte[]> left) {
+            snapshot.walked();
+            return left;
+        } else {
+            gatherings.remove(done);
+            gatherings.add(done.wider(nowMillis));
         }
         throw missing(ValuePart.ALL);
     }

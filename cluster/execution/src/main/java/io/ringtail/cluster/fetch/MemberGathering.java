@@ -34,6 +34,7 @@ public final class MemberGathering extends Gathering {
     private final Record header;
     private final int type;
     private final long fromHash;
+    private final int wanted;
     private final boolean toChange;
     private final long nowMillis;
     private final MemberCursor.Members members;
@@ -45,9 +46,14 @@ public final class MemberGathering extends Gathering {
 
     /** @param nowMillis the command's time. The clock of a suspended command stands still, and that of its loop goes on */
     public MemberGathering(Key key, Record header, long fromHash, int wanted, boolean toChange, long nowMillis) {
+        this(key, header, fromHash, wanted, wanted, toChange, nowMillis);
+    }
+
+    private MemberGathering(
+            Key key, Record header, long fromHash, int wanted, int sought, boolean toChange, long nowMillis) {
         super(
                 new Key().setEncoded(key.bytes(), 0, key.size()),
-                Math.clamp(wanted, FIRST_ENTRIES, ENTRIES_MAX),
+                Math.clamp(sought, FIRST_ENTRIES, ENTRIES_MAX),
                 "NOREPLICAS the members cannot be walked");
         this.nowMillis = nowMillis;
         this.header = new Record().copyOf(header);
@@ -56,22 +62,43 @@ public final class MemberGathering extends Gathering {
         this.toChange = toChange;
         this.keepsRecords =
                 toChange || Objects.requireNonNull(CollectionType.of(type)).hasValues();
-        this.members = new MemberCursor.Members(wanted, MAX_BYTES);
+        this.wanted = wanted;
+        this.members = new MemberCursor.Members(sought, MAX_BYTES);
     }
 
     /** Whether it is what a command asks for that is begun again, from whatever hash. */
     public boolean isOf(Key asked, int wanted, boolean asksToChange) {
-        return members.wanted == wanted && toChange == asksToChange && asked.isSame(key);
+        return this.wanted == wanted && toChange == asksToChange && asked.isSame(key);
     }
 
     boolean isLong() {
         return members.wanted > BRIEF_MAX;
     }
 
-    /** The members, those at which it began first. */
-    public List<byte[]> members() {
+    /**
+     * The members that are left at a time, those at which it began first.
+     *
+     * @return null if so many have expired meanwhile that it takes a {@linkplain #wider wider} gathering
+     */
+    public @Nullable List<byte[]> members(long laterMillis) {
         checkRead();
-        return members.list;
+        if (CollectionType.of(type) != CollectionType.HASH) {
+            return members.list;
+        }
+        Key field = new Key();
+        Record record = new Record();
+        List<byte[]> left = members.list.stream()
+                .filter(name -> read(MemberKeys.set(field, key, type, name, 0, name.length), record)
+                        && header.hasMember(record, laterMillis))
+                .limit(wanted)
+                .toList();
+        return left.size() < wanted && members.isEnough() ? null : left;
+    }
+
+    /** Seeks twice as many members. So the repetitions end, at the latest with all members. */
+    public MemberGathering wider(long laterMillis) {
+        int sought = Math.clamp(2L * members.wanted, 1, Integer.MAX_VALUE);
+        return new MemberGathering(key, header, fromHash, wanted, sought, toChange, laterMillis);
     }
 
     /** Reads the record of a member that was met; false when it was not kept. */
