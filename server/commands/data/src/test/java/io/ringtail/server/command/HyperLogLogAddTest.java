@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,7 +85,8 @@ class HyperLogLogAddTest {
         tester.run("PFADD k");
         tester.run("PFDEBUG TODENSE k");
         int four = value | value << 6 | value << 12 | value << 18;
-        String registers = "\\x%02x\\x%02x\\x%02x".formatted(four & 0xFF, four >> 8 & 0xFF, four >> 16);
+        String registers =
+                String.format(Locale.ROOT, "\\x%02x\\x%02x\\x%02x", four & 0xFF, four >> 8 & 0xFF, four >> 16);
         for (int filled : new int[] {1, 1000, 4096}) {
             tester.run("SETRANGE k " + (16 + 3 * (4096 - filled)) + " \"" + registers.repeat(filled) + "\"");
             assertThat(tester.run("PFCOUNT k"))
