@@ -168,7 +168,7 @@ class ArchitectureTest {
             Map.entry("engine.io", List.of()),
             Map.entry("engine.lock", List.of("engine.record")),
             Map.entry("engine.changes", List.of("engine.io", "engine.lock", "engine.record")),
-            Map.entry("engine.tree", List.of("engine.io")),
+            Map.entry("engine.tree", List.of("engine.io", "engine.record")),
             Map.entry("engine.resident", List.of("engine.io", "engine.lock", "engine.record", "engine.tree")),
             Map.entry("engine.commitlog", List.of("engine.io", "engine.lock", "engine.record", "engine.tree")),
             Map.entry("engine.memtable", List.of("engine.io", "engine.lock", "engine.record")),
