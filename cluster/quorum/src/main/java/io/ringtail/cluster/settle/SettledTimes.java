@@ -246,9 +246,12 @@ public final class SettledTimes implements TombstoneRule {
         return times.reduce(NEVER, (a, b) -> Long.compareUnsigned(a, b) < 0 ? a : b);
     }
 
-    /** Whether nothing is to be told of a record any more. */
+    /** Whether nothing is to be told of a record any more. Costs two looks at it when it is a value without an end. */
     public boolean isForgotten(Key key, Record record) {
-        return !record.isEmpty() && byPartition.isForgotten(key.token(), forgottenThrough(record));
+        if (record.hasValue() && !record.isTombstone() && record.lastEndMillis() == 0 || record.isEmpty()) {
+            return false;
+        }
+        return byPartition.isForgotten(key.token(), forgottenThrough(record));
     }
 
     @Override
