@@ -39,9 +39,6 @@ public final class Difference {
     /** A longer difference of two records of one size may come from bytes that have moved. */
     private static final int OVERWRITTEN_BYTES_MAX = 64;
 
-    /** Changes lie close together. Behind so many equal bytes, a vectorized search for the next one pays. */
-    private static final int WORDWISE_BYTES_MAX = 64;
-
     /** Shorter copies may be chance. */
     private static final int LONG_COPY_BYTES = 32;
 
@@ -104,10 +101,6 @@ public final class Difference {
             long differing =
                     ((long) LONG.get(base, word) ^ (long) LONG.get(target, word)) >>> (Byte.SIZE * (at - word));
             if (differing == 0) {
-                if (at - literalEnd >= WORDWISE_BYTES_MAX) {
-                    int equal = Arrays.mismatch(base, at, size, target, at, size);
-                    at = equal < 0 ? size : at + equal - Long.BYTES;
-                }
                 continue;
             }
             int first = at + Long.numberOfTrailingZeros(differing) / Byte.SIZE;
@@ -159,7 +152,7 @@ public final class Difference {
                 }
             }
             if (equal == 0) {
-                at += at - literal < Long.BYTES ? 1 : LONG_LITERAL_STEP;
+                at += at - literal < BYTES_BEFORE_INDEX ? 1 : LONG_LITERAL_STEP;
                 continue;
             }
             int start = at;
