@@ -53,6 +53,19 @@ class SimulatedFileSystemTest {
     }
 
     @Test
+    void aSharedPageChangesInOneViewOnly() {
+        byte[] ones = bytes(10_000, 1).array();
+        PagedBytes visible = new PagedBytes(ones);
+        PagedBytes durable = new PagedBytes(ones);
+        durable.shareEqualPages(visible, 0, ones.length);
+        visible.write(4095, new byte[] {2, 2});
+        visible.truncate(1);
+        visible.write(3, new byte[] {3});
+        assertThat(visible.toArray()).containsExactly(1, 0, 0, 3);
+        assertThat(durable.toArray()).isEqualTo(ones);
+    }
+
+    @Test
     void aPowerCutThatLosesSectorsLeavesHoles() throws IOException {
         WritableFile out = disk.create(FILE);
         disk.syncDirectory(DIRECTORY);
