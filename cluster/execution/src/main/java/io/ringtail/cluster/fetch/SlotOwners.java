@@ -63,10 +63,9 @@ public final class SlotOwners {
                 : places.primary(key, client.findings().has(Finding.NEEDS_REPLICA));
     }
 
-    public boolean followsInSync(Key key) {
-        return !leads(key)
-                && local.shards().stamps.of(key) instanceof SlotStamp stamp
-                && stamp.readableCount() != SlotStamp.NOT_IN_SYNC;
+    /** Whether this node follows the key's leader, and needs only its proposals to be in sync. */
+    public boolean keepsUp(Key key) {
+        return !leads(key) && local.shards().stamps.of(key) instanceof SlotStamp stamp && stamp.knows(stamp.base());
     }
 
     public boolean leads(Key key) {

@@ -15,16 +15,33 @@ import java.util.concurrent.TimeUnit;
 public final class Hedges {
     private static final long CHECK_MILLIS = 3;
 
+    /** A check that comes so much too late has waited for a long turn. */
+    private static final long HELD_UP_MILLIS = 20;
+
+    private static final long POSTPONED_NANOS_MAX = 500_000_000;
+
     /** One request, and who waits for it. */
     public abstract class Asked implements Calls.Callback {
         final long memberId;
         /** A member that is late already is asked only if no other is punctual. So it gets more time. */
         private final boolean isLastResort;
-        private final long sentNanos = loop.nanoTime();
+        private final long sentNanos;
+        private final long waitNanos;
+
+        /** What is added to its time, because this loop has been held up. */
+        private long graceNanos;
+
         private boolean hedged;
         private boolean ended;
 
         protected Asked(long memberId) {
+            this(memberId, 0);
+        }
+
+        /** @param waitNanos until the request leaves this node. That time tells nothing about the member */
+        protected Asked(long memberId, long waitNanos) {
+            this.waitNanos = waitNanos;
+            sentNanos = loop.nanoTime() + waitNanos;
             this.memberId = memberId;
             isLastResort = latency.isLate(memberId);
         }
@@ -48,8 +65,10 @@ public final class Hedges {
         protected void ended(boolean tellsLatency) {
             ended = true;
             latency.setLate(memberId, false);
-            if (tellsLatency) {
-                latency.noteRead(memberId, sentNanos, loop.nanoTime());
+            long nowNanos = loop.nanoTime();
+            // A request that has left before its time tells nothing either.
+            if (tellsLatency && nowNanos - sentNanos >= 0) {
+                latency.noteRead(memberId, sentNanos, nowNanos);
             }
         }
     }
@@ -75,11 +94,11 @@ public final class Hedges {
     /** Takes note of a request that has been sent. */
     public void sent(Asked asked) {
         unanswered.add(asked);
-        checkAt(lateNanos(asked), asked.sentNanos);
+        checkAt(lateNanos(asked), asked.sentNanos - asked.waitNanos);
     }
 
     private long lateNanos(Asked asked) {
-        return asked.sentNanos + latency.hedgeNanos(asked.memberId, asked.isLastResort);
+        return asked.sentNanos + asked.graceNanos + latency.hedgeNanos(asked.memberId, asked.isLastResort);
     }
 
     /** The loop is woken only when a request may be late, and checks keep their distance. */
@@ -92,11 +111,16 @@ public final class Hedges {
     }
 
     private void check() {
-        checkNanos.removeFirst();
         long now = loop.nanoTime();
+        boolean wasHeldUp = now - checkNanos.removeFirst() > TimeUnit.MILLISECONDS.toNanos(HELD_UP_MILLIS);
         unanswered.removeIf(asked -> asked.ended || asked.hedged);
         List<Asked> late = null;
         for (Asked asked : unanswered) {
+            if (wasHeldUp && asked.graceNanos == 0) {
+                // The requests of a long turn leave at its end, and take about as long to answer as to make.
+                long heldNanos = Math.max(0, now - asked.sentNanos);
+                asked.graceNanos = heldNanos + Math.min(heldNanos, POSTPONED_NANOS_MAX);
+            }
             if (now - lateNanos(asked) > 0) {
                 late = late == null ? new ArrayList<>() : late;
                 late.add(asked);

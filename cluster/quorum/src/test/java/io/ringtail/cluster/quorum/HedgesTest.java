@@ -14,7 +14,9 @@ class HedgesTest {
 
     /** Runs nothing by itself: time passes when a test says so. */
     private static final class HandLoop implements Loop {
-        private final List<Runnable> scheduled = new ArrayList<>();
+        private record Timer(Runnable task, long dueNanos) {}
+
+        private final List<Timer> scheduled = new ArrayList<>();
         private long nanos;
 
         @Override
@@ -24,7 +26,7 @@ class HedgesTest {
 
         @Override
         public void schedule(Runnable task, long delayMillis) {
-            scheduled.add(task);
+            scheduled.add(new Timer(task, nanos + delayMillis * 1_000_000));
         }
 
         @Override
@@ -37,11 +39,18 @@ class HedgesTest {
             return false;
         }
 
-        void passSecond() {
-            nanos += 1_000_000_000;
-            List<Runnable> due = List.copyOf(scheduled);
-            scheduled.clear();
-            due.forEach(Runnable::run);
+        void pass(int millis) {
+            for (int i = 0; i < millis; i++) {
+                holdUp(1);
+            }
+        }
+
+        /** Timers run only at the end. */
+        void holdUp(long millis) {
+            nanos += millis * 1_000_000;
+            List<Timer> due = scheduled.stream().filter(timer -> timer.dueNanos <= nanos).toList();
+            scheduled.removeAll(due);
+            due.forEach(timer -> timer.task.run());
         }
     }
 
@@ -79,9 +88,22 @@ class HedgesTest {
         for (int i = 0; i < count; i++) {
             hedges.sent(new LargeRequest(true));
         }
-        loop.passSecond();
+        loop.pass(15);
         assertThat(hedged).isEqualTo(count);
-        loop.passSecond();
+
+        loop.pass(1000);
         assertThat(hedged).isEqualTo(2 * count);
+    }
+
+    @Test
+    void aLongTurnOfTheAskingLoopPostponesAHedgeOnce() {
+        hedges.sent(new LargeRequest(false));
+
+        loop.holdUp(100);
+        loop.pass(100);
+        assertThat(hedged).isZero();
+
+        loop.holdUp(100);
+        assertThat(hedged).isOne();
     }
 }

@@ -125,7 +125,7 @@ final class JobRoutes {
                 findings.has(Finding.OUTRUN)
                         && !findings.has(Finding.PROXIED)
                         && !plan.isEmpty()
-                        && execution.owners().followsInSync(plan.getFirst()));
+                        && execution.owners().keepsUp(plan.getFirst()));
         note(Trait.TRANSACTION, job.queued() != null);
         note(Trait.SCRIPT, command.has(CommandFlag.SCRIPT));
         note(Trait.CLEARS, Plan.clears(job));

@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientReplies implements HeldReply.Owner {
 
-    /** A showing that a write has overtaken counts twice. */
-    public static final int SHOWINGS_MAX = 6;
-
     /** So many turns may wait for other nodes before the client is no longer read. */
     private static final int MANY = 128;
 
@@ -38,7 +35,7 @@ public final class ClientReplies implements HeldReply.Owner {
     private final Runnable changed;
     private final ArrayDeque<HeldReply> held = new ArrayDeque<>(0);
     private long heldBytes;
-    private int showings;
+    private Showings showings;
 
     // Of this turn.
     /** How many replies the writer has. */
@@ -56,11 +53,11 @@ public final class ClientReplies implements HeldReply.Owner {
         this.client = client;
         this.writer = writer;
         this.changed = changed;
-        showings = session == null ? 0 : SHOWINGS_MAX;
+        showings = session == null ? Showings.NONE : Showings.ALL;
     }
 
     /** Says how often a read may be answered from this node's data in vain, before it goes to a quorum. */
-    public void showsReads(int times) {
+    public void showsReads(Showings times) {
         showings = times;
     }
 
@@ -117,7 +114,8 @@ public final class ClientReplies implements HeldReply.Owner {
     /** Tells a job's place, and whether it may be answered from this node's data before other replicas confirm them. */
     void place(Job job) {
         boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
-        boolean mayShow = isHeard && showings > 0 && (shown == null || shown.takes(job.caller(), client.readLevel()));
+        boolean mayShow =
+                isHeard && showings.areLeft() && (shown == null || shown.takes(job.caller(), client.readLevel()));
         client.reply.moveTo(isHeard ? count : -1, mayShow);
     }
 

@@ -29,14 +29,14 @@ public final class ShownReads {
     private int[] replyIndexes = new int[16];
     private int[] offsets = new int[16];
     private int count;
-    private int showings;
+    private Showings showings = Showings.NONE;
     private boolean areProxied;
     private @Nullable Caller caller;
     private @Nullable ConsistencyLevel readLevel;
     private @Nullable ReadGroup group;
 
     /** Starts with none. */
-    ShownReads begin(Caller of, @Nullable ConsistencyLevel level, int showingsLeft) {
+    ShownReads begin(Caller of, @Nullable ConsistencyLevel level, Showings showingsLeft) {
         showings = showingsLeft;
         caller = of;
         readLevel = level;
@@ -104,8 +104,8 @@ public final class ShownReads {
     }
 
     /** How often the repeated reads may be shown. A write that has overtaken them is here by then, as a rule. */
-    public int showingsOfRepeat() {
-        return group().mayBeShownAgain() ? Math.max(0, showings - (group().isOnlyOvertaken() ? 2 : 1)) : 0;
+    public Showings showingsOfRepeat() {
+        return showings.after(group());
     }
 
     /** Tells the job that repeats one of these reads what its earlier runs have found out. */
@@ -113,7 +113,7 @@ public final class ShownReads {
         if (areProxied) {
             repeated.findings().note(Finding.PROXIED);
         }
-        if (showingsOfRepeat() == 0 && group().isOnlyOvertaken()) {
+        if (!showingsOfRepeat().areLeft() && group().isOnlyOvertaken()) {
             repeated.findings().note(Finding.OUTRUN);
         }
     }

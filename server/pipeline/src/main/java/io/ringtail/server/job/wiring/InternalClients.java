@@ -16,6 +16,7 @@ import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.JobLoop;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
+import io.ringtail.server.job.pipeline.Showings;
 import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.session.Caller;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ final class InternalClients {
     }
 
     /** The same for several jobs, in a later task. See {@link ClientReplies#showsReads} for {@code showings}. */
-    void runSoon(List<Job> jobs, ClientState client, int showings, Consumer<byte[]> replied) {
+    void runSoon(List<Job> jobs, ClientState client, Showings showings, Consumer<byte[]> replied) {
         InternalClient made = new InternalClient(jobs, client, replied);
         made.pipeline.replies().showsReads(showings);
         loop.turns().execute(made::begin);

@@ -12,7 +12,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.KeyPositions;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.Origin;
-import io.ringtail.server.job.pipeline.ClientReplies;
+import io.ringtail.server.job.pipeline.Showings;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.session.Caller;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +83,7 @@ public final class OwnCommands {
             List<Job> jobs = requests.stream()
                     .map(request -> clients.job(writes(request) ? Origin.SERVER : Origin.WATCHER, caller, request))
                     .toList();
-            clients.runSoon(jobs, state, ClientReplies.SHOWINGS_MAX, result::complete);
+            clients.runSoon(jobs, state, Showings.ALL, result::complete);
         });
         return result.thenApply(OwnCommands::decodeAll);
     }

@@ -17,6 +17,7 @@ import io.ringtail.server.job.pipeline.JobLoop;
 import io.ringtail.server.job.pipeline.Owners;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
+import io.ringtail.server.job.pipeline.Showings;
 import io.ringtail.server.job.pipeline.ShownReads;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.job.queue.ForwardedJobs;
@@ -135,7 +136,7 @@ public final class Pipelines implements Owners, Delegates {
     public void runAside(Job job, ClientState client, Consumer<byte[]> replied) {
         ClientState state = ClientState.actingFor(client);
         state.trace(client.trace());
-        clients.runSoon(List.of(job), state, 0, replied);
+        clients.runSoon(List.of(job), state, Showings.NONE, replied);
     }
 
     @Override

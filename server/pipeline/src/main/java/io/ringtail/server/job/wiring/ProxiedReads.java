@@ -11,13 +11,13 @@ import io.ringtail.protocol.ReplyScanner;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.dispatch.Dispatcher;
-import io.ringtail.server.job.pipeline.ClientReplies;
 import io.ringtail.server.job.pipeline.HeldTurn;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.job.pipeline.JobLoop;
 import io.ringtail.server.job.pipeline.Pipeline;
 import io.ringtail.server.job.pipeline.PipelineClient;
 import io.ringtail.server.job.pipeline.ReplyMemory;
+import io.ringtail.server.job.pipeline.Showings;
 import io.ringtail.server.job.pipeline.TurnMember;
 import io.ringtail.server.job.queue.ReplyKind;
 import java.util.ArrayDeque;
@@ -95,7 +95,7 @@ final class ProxiedReads {
         private long heldBytes;
 
         Run() {
-            pipeline.replies().showsReads(ClientReplies.SHOWINGS_MAX);
+            pipeline.replies().showsReads(Showings.ALL);
         }
 
         boolean takes(JobBatch batch) {
