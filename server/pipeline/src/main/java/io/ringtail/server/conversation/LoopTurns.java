@@ -19,9 +19,11 @@ import io.ringtail.server.messaging.PostOffice;
 import io.ringtail.server.metrics.TurnTimer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * in one write. So with a thousand clients the log is appended to once and not a thousand times, and no client is told
  * of a write that the log has not taken.
  *
- * <p>A turn that has served several clients and has only little for other nodes takes further iterations while
+ * <p>A turn that has served clients and has only little for other nodes takes further iterations while
  * these bring more clients. They wait for nothing: a message costs the nodes much more than a request in it, and while
  * the first requests were run others came.
  *
@@ -163,11 +165,12 @@ final class LoopTurns implements Turns, CurrentTurn {
             // Its arrivals have ended the turn already.
             return;
         }
-        boolean hasGrown = answered.size() > Math.max(1, clientsGathered);
+        boolean hasGrown = answered.size() > clientsGathered;
         if (++iterations < ITERATIONS_MAX && hasGrown && hasFewRequests() && !loop.isShuttingDown()) {
             clientsGathered = answered.size();
             // A task of its own: what is to run after an iteration is run at once when asked for there.
             loop.execute(takeAnotherIteration);
+            sendReadyOfEarlierTurns();
         } else {
             iterations = 0;
             clientsGathered = 0;
@@ -330,15 +333,35 @@ final class LoopTurns implements Turns, CurrentTurn {
     }
 
     private void sendReady() {
+        sendReadyExcept(Set.of());
+    }
+
+    /** These replies need nothing of this turn's log, and their clients may be back in time to share its messages. */
+    private void sendReadyOfEarlierTurns() {
+        if (!ready.isEmpty() && execution.isDistributed()) {
+            dispatcher.section().leave();
+            post.endTurn();
+            sendReadyExcept(new HashSet<>(answered));
+        }
+    }
+
+    private void sendReadyExcept(Set<TurnMember> waiting) {
+        int keptCount = 0;
         for (int i = 0; i < ready.size(); i++) {
             TurnMember member = ready.get(i);
             try {
-                member.sendReady();
+                if (waiting.contains(member)) {
+                    ready.set(keptCount++, member);
+                } else {
+                    member.sendReady();
+                }
             } catch (RuntimeException | OutOfMemoryError e) {
                 member.failed(e);
             }
         }
-        ready.clear();
+        while (ready.size() > keptCount) {
+            ready.removeLast();
+        }
     }
 
     /**
