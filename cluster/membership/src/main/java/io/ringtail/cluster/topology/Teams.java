@@ -3,6 +3,7 @@ package io.ringtail.cluster.topology;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -134,7 +135,12 @@ record Teams(List<List<Long>> followers, @Nullable Plan plan) {
     }
 
     static boolean areAll(List<Long> team, LongPredicate isSo) {
-        return team.stream().allMatch(isSo::test);
+        for (int i = 0; i < team.size(); i++) {
+            if (!isSo.test(team.get(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** @throws IllegalArgumentException when a partition lacks its team, or a team is not of distinct members */
@@ -143,10 +149,11 @@ record Teams(List<List<Long>> followers, @Nullable Plan plan) {
             if (teams.size() != partitions) {
                 throw new IllegalArgumentException(teams.size() + " teams for " + partitions + " partitions");
             }
-            // Partitions have their teams in runs.
-            for (int i = 0; i < partitions; i++) {
-                if (i == 0 || !teams.get(i).equals(teams.get(i - 1))) {
-                    check(teams.get(i), isOnRing);
+            // Partitions share the list of their team, so each list is checked once.
+            Set<List<Long>> checked = Collections.newSetFromMap(new IdentityHashMap<>());
+            for (List<Long> team : teams) {
+                if (checked.add(team)) {
+                    check(team, isOnRing);
                 }
             }
         }
