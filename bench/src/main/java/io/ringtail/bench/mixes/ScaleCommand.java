@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -144,11 +145,19 @@ public final class ScaleCommand extends Subcommand {
                         "Of %d idle nodes, each sends %.0f messages a second, and none over %d in any second.",
                         size, idle.mean(), idle.busiestSecond());
                 for (String mix : mixes) {
-                    progress(mix + " on " + size + " nodes");
                     SimulatedScale filled = new SimulatedScale(cluster, mix);
                     for (ClientMode mode : clientModes) {
                         for (int pipeline : pipelines) {
                             Counts each = filled.count(mode, clientsEach, pipeline, MESSAGES_EACH_MIN);
+                            progress(String.format(
+                                    Locale.ROOT,
+                                    "%s on %d nodes, %s by %d: busiest node %.3f, %.3f fetches in a million",
+                                    mix,
+                                    size,
+                                    mode.title(),
+                                    pipeline,
+                                    each.busiestNode(),
+                                    1e6 * each.fetches()));
                             table.row(
                                     mix,
                                     mode.title(),

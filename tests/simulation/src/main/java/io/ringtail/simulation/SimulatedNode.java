@@ -94,6 +94,9 @@ public interface SimulatedNode {
     /** Hints it keeps for others. */
     long hintCount();
 
+    /** Whether it has held forwarded commands back in this life. */
+    boolean hasDelayedBundles();
+
     /** Whatever is bounded. */
     List<Gauge> gauges();
 

@@ -71,7 +71,8 @@ public final class Simulation {
 
     /** These rely on what links promise: each message arrives once, and in its order. */
     private static final Set<MessageType> SENT_ONCE = EnumSet.of(
-            MessageType.FORWARD, MessageType.JOBS, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK);
+            MessageType.FORWARD, MessageType.JOBS, MessageType.SUBMIT, MessageType.PROPOSE, MessageType.LOCK,
+            MessageType.BUNDLE);
 
     private final SimulationOptions options;
     private final SyncPolicy syncPolicy;

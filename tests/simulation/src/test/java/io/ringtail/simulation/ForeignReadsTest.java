@@ -108,6 +108,44 @@ final class ForeignReadsTest {
         }
     }
 
+    @Test
+    void aLeaderWithAPaceSharesItsReadsAndLosesNoWrite() {
+        try (Stage stage = synced(new Stage(Set.of(), NODES))) {
+            List<Integer> team = replicas(stage, "k");
+            List<Integer> strangers = IntStream.range(0, NODES)
+                    .filter(node -> !team.contains(node))
+                    .boxed()
+                    .toList();
+            assertThat(stage.ask(0, "SET {k}read v")).isEqualTo("OK");
+            List<CompletableFuture<String>> counts = new ArrayList<>();
+            List<CompletableFuture<String>> reads = new ArrayList<>();
+
+            int[] ofFollowers = {0};
+            stage.lose((_, to, type) -> {
+                ofFollowers[0] += type == MessageType.JOBS && team.indexOf(to) > 0 ? 1 : 0;
+                return false;
+            });
+            for (int i = 0; i < 1000; i++) {
+                int node = strangers.get(i % strangers.size());
+                if (i % 25 == 0) {
+                    counts.add(stage.send(node, "INCR k"));
+                } else {
+                    reads.add(stage.send(node, "GET {k}read"));
+                }
+                stage.pass(1);
+            }
+            stage.pass(1000);
+            assertThat(stage.ask(strangers.getFirst(), "INFO everything")).containsPattern("bundles_delayed:[1-9]");
+            assertThat(ofFollowers[0]).isGreaterThan(reads.size() / 4);
+            assertThat(reads).allMatch(reply -> reply.getNow("").equals("v"));
+            assertThat(counts.stream()
+                            .map(reply -> Integer.parseInt(reply.getNow("0")))
+                            .sorted()
+                            .toList())
+                    .isEqualTo(IntStream.rangeClosed(1, counts.size()).boxed().toList());
+        }
+    }
+
     /** In the leader's group, behind the read, the outcome of the write would stay unknown. */
     @Test
     void aPlainWriteBehindAForwardedReadOutlivesItsLeader() {

@@ -26,6 +26,8 @@ import io.ringtail.cluster.replica.Replica;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.replica.SlotCounts;
 import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.transport.BundleIntake;
+import io.ringtail.cluster.transport.BundlingTransport;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -56,6 +58,8 @@ public final class DataLoop implements TransportListener, PeerRequests {
     private final ClusterNode node;
     private final Loop loop;
     private final Calls calls;
+    private final BundlingTransport bundles;
+    private final BundleIntake intake;
     private final @Nullable Quarantine quarantine;
     private final Quorums quorums;
     private final Replica replica;
@@ -91,8 +95,11 @@ public final class DataLoop implements TransportListener, PeerRequests {
         QuorumOptions options = node.options().quorums();
         this.askTimeoutMillis = options.writeTimeoutMillis();
         this.beginTurn = beginTurn;
-        quarantine = node.upkeep().copyCheck.beganAsCopy() ? new Quarantine(transport, node.upkeep().copyCheck) : null;
-        calls = new Calls(quarantine == null ? transport : quarantine, loop);
+        bundles = new BundlingTransport(transport, loop, node.options().forwardedMessageRate(),
+                Math.min(options.readTimeoutMillis(), askTimeoutMillis));
+        intake = bundles.newIntake(this::handle);
+        quarantine = node.upkeep().copyCheck.beganAsCopy() ? new Quarantine(bundles, node.upkeep().copyCheck) : null;
+        calls = new Calls(quarantine == null ? bundles : quarantine, loop);
         reachability = id -> transport.isResponsive(id) && !node.liveness().isDown(id);
         HintSink hints = node.upkeep().hintSink();
         SlotCounts counts = (database, firstSlot, endSlot, taker) ->
@@ -130,6 +137,10 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     public Calls calls() {
         return calls;
+    }
+
+    public BundlingTransport bundles() {
+        return bundles;
     }
 
     public ClusterNode node() {
@@ -227,6 +238,10 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     @Override
     public void request(ReplyPath from, byte[] message, int offset, int size) {
+        intake.request(from, message, offset, size);
+    }
+
+    private void handle(ReplyPath from, byte[] message, int offset, int size) {
         MessageType type = reader.begin(message, offset, size);
         if (quarantine != null && quarantine.refuses(leaders.at, from, type, reader)) {
             beginTurn.run();
@@ -247,7 +262,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     @Override
     public void reply(long memberId, byte[] message, int offset, int size) {
-        calls.reply(memberId, message, offset, size);
+        bundles.reply(memberId, message, offset, size, calls);
     }
 
     @Override
@@ -258,6 +273,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
 
     @Override
     public void linkDown(long memberId) {
+        bundles.linkDown(memberId);
         calls.linkDown(memberId);
         quorums.linkDown(memberId);
         linkListeners.forEach(listener -> listener.accept(memberId));

@@ -12,6 +12,7 @@ import java.util.Set;
  *
  * @param maxDriftMillis how far ahead of this node's clock others may be
  * @param heldElementsMax of a collection that is one record
+ * @param forwardedMessageRate messages with forwarded commands that a loop takes in a second before it paces them
  * @param protocolVersion the newest version of the node protocol that this node speaks
  */
 public record NodeOptions(
@@ -21,9 +22,13 @@ public record NodeOptions(
         long maxDriftMillis,
         StreamRates streamRates,
         int heldElementsMax,
+        int forwardedMessageRate,
         int protocolVersion) {
 
     public static final int DEFAULT_HELD_ELEMENTS_MAX = 128;
+
+    /** With this rate, a loop with fewer than ten senders has no pace. */
+    public static final int DEFAULT_FORWARDED_MESSAGE_RATE = 10_000;
 
     public Set<Flaw> flaws() {
         return quorums.flaws();

@@ -88,6 +88,7 @@ final class CarryingNode implements AutoCloseable {
                             NodeClock.DEFAULT_MAX_DRIFT_MILLIS,
                             StreamRates.DEFAULT,
                             NodeOptions.DEFAULT_HELD_ELEMENTS_MAX,
+                            NodeOptions.DEFAULT_FORWARDED_MESSAGE_RATE,
                             ProtocolVersion.NEWEST),
                     new ClusterNode.Place(
                             store,

@@ -130,7 +130,11 @@ public enum MessageType {
     RETRACT(88),
     RETRACT_REPLY(89),
     /** Comes before the answer to a request that has turned out to take long. */
-    STILL_RUNNING(91);
+    STILL_RUNNING(91),
+    /** Several {@link #JOBS} and {@link #SUBMIT} in one message. */
+    BUNDLE(92),
+    /** Answers to such requests, and the pace that their receiver asks for. */
+    BUNDLE_REPLY(93);
 
     private static final @Nullable MessageType[] BY_CODE = new MessageType[128];
 

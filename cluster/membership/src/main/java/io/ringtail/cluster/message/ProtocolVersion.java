@@ -143,6 +143,9 @@ public final class ProtocolVersion {
     /** From which on a node tells the sender of a job that the job runs in the background. */
     public static final int LONG_JOBS = 14;
 
+    /** From which on forwarded commands and their answers travel in bundles. */
+    public static final int BUNDLES = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

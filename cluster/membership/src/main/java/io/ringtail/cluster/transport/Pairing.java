@@ -24,6 +24,7 @@ public final class Pairing {
                 || type == MessageType.CONFIRM_REPLY.code()
                 || type == MessageType.JOBS_REPLY.code()
                 || type == MessageType.SUBMIT_REPLY.code()
+                || type == MessageType.BUNDLE_REPLY.code()
                 || type == MessageType.COMMIT_REPLY.code()
                 || type == MessageType.LOCK_REPLY.code()
                 || type == MessageType.READ_REPLY.code();

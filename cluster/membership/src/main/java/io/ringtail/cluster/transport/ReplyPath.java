@@ -24,4 +24,9 @@ public interface ReplyPath {
 
     /** Queues an answer for the end of the turn; dropped when the link has broken meanwhile. The bytes are copied. */
     void send(byte[] message, int offset, int size);
+
+    /** Ends the link, because a request that had to wait could not be handled. A path without a socket throws. */
+    default void requestFailed(Throwable cause) {
+        throw new IllegalStateException("a request of member " + Long.toHexString(memberId()) + " failed", cause);
+    }
 }

@@ -16,7 +16,7 @@ public interface Transport {
 
     /**
      * Queues a message for a member; it goes out with all others of the loop's turn when the turn ends. The bytes are
-     * copied.
+     * copied. A {@link BundlingTransport} may keep forwarded commands for longer.
      *
      * @return false when the link is not up or has too much queued: the message is not sent, now or later
      */
@@ -35,6 +35,11 @@ public interface Transport {
      * sends at once has nothing to do.
      */
     default void flush() {}
+
+    /** Runs a step when the turn ends or is flushed. What the step sends goes out with the other messages. */
+    default void beforeSending(Runnable step) {
+        step.run();
+    }
 
     /**
      * Whether a message to the member would be taken, and the member has been heard of within the time in which a live

@@ -98,6 +98,11 @@ final class IncomingLink implements PeerSocket.User, ReplyPath {
     }
 
     @Override
+    public void requestFailed(Throwable cause) {
+        socket.messageFailed(cause);
+    }
+
+    @Override
     public void frame(byte[] bytes, int offset, int size) {
         byte type = bytes[offset];
         if (asking != null && Pairing.carries(type)) {

@@ -10,6 +10,7 @@ import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
 import io.ringtail.server.loop.EventLoopLoop;
 import io.ringtail.server.loop.SharedReceiveBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -46,6 +47,7 @@ public final class LoopLinks implements Transport {
     private final Set<IncomingLink> incoming = new LinkedHashSet<>();
     private final Set<Initiation> initiations = new LinkedHashSet<>();
     private final List<PeerSocket> atTurnEnd = new ArrayList<>();
+    private final ArrayDeque<Runnable> lastSteps = new ArrayDeque<>();
     private final byte[] scratch = new byte[Frames.PING_SIZE];
     private final Runnable endTurn = this::endTurn;
     private final Lingering lingering = new Lingering();
@@ -141,6 +143,18 @@ public final class LoopLinks implements Transport {
         beginTurn();
     }
 
+    @Override
+    public void beforeSending(Runnable step) {
+        lastSteps.add(step);
+        beginTurn();
+    }
+
+    private void runLastSteps() {
+        while (!lastSteps.isEmpty()) {
+            lastSteps.remove().run();
+        }
+    }
+
     int pendingWrites() {
         return atTurnEnd.size();
     }
@@ -152,6 +166,7 @@ public final class LoopLinks implements Transport {
 
     /** @param isBrief whether the turn was so brief that its messages may leave with those of the next one */
     public void endTurn(boolean isBrief) {
+        runLastSteps();
         inTurn = false;
         boolean mayLinger = isBrief && !eventLoop().isShuttingDown();
         int queued = 0;
@@ -175,6 +190,7 @@ public final class LoopLinks implements Transport {
     @Override
     public void flush() {
         assert eventLoop().inEventLoop();
+        runLastSteps();
         for (int i = 0; i < atTurnEnd.size(); i++) {
             atTurnEnd.get(i).endTurn();
         }
@@ -393,6 +409,7 @@ public final class LoopLinks implements Transport {
 
     /** Closes every connection; on the loop. */
     void close() {
+        runLastSteps();
         closed = true;
         for (Initiation initiation : List.copyOf(initiations)) {
             initiation.abandon();

@@ -225,17 +225,24 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             if (!closing) {
                 read(in);
             }
-        } catch (FrameException | MalformedMessageException e) {
-            network.metrics().malformed.increment();
-            String rest = reader.unfinished().preview();
-            fail("it sent " + e.getMessage() + (isEstablished() || rest.isEmpty() ? "" : ", bytes " + rest));
-        } catch (OutOfMemoryError e) {
-            fail("there is no memory for what it sends");
-        } catch (RuntimeException e) {
-            LOG.error("a message from {} failed", this, e);
-            close();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            messageFailed(e);
         } finally {
             in.release();
+        }
+    }
+
+    /** Ends the connection, because a message that it has brought could not be handled. */
+    void messageFailed(Throwable cause) {
+        if (cause instanceof FrameException || cause instanceof MalformedMessageException) {
+            network.metrics().malformed.increment();
+            String rest = isEstablished() ? "" : reader.unfinished().preview();
+            fail("it sent " + cause.getMessage() + (rest.isEmpty() ? "" : ", bytes " + rest));
+        } else if (cause instanceof OutOfMemoryError) {
+            fail("there is no memory for what it sends");
+        } else {
+            LOG.error("a message from {} failed", this, cause);
+            close();
         }
     }
 

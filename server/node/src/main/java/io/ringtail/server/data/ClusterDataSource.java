@@ -171,6 +171,7 @@ public final class ClusterDataSource implements DataSource {
                         configuration.number(Settings.CLOCK_DRIFT_MAX) * 1000,
                         ClusterSettings.streamRates(configuration),
                         NodeOptions.DEFAULT_HELD_ELEMENTS_MAX,
+                        (int) configuration.number(Settings.FORWARDED_MESSAGE_RATE),
                         ProtocolVersion.NEWEST),
                 new ClusterNode.Place(
                         store,
@@ -414,8 +415,13 @@ public final class ClusterDataSource implements DataSource {
         for (int i = 0; i < RETIRING_MILLIS_MAX && !leadership.routes().of(node.selfId()).isEmpty(); i++) {
             LockSupport.parkNanos(1_000_000);
         }
-        // Once others have elected a successor, they have heard of it, and send nothing more.
+        // Once others have elected a successor, they have heard of it, and send only what has waited for a pace.
         for (int i = 0; i < SUCCESSION_MILLIS_MAX && hasLed && leadership.awaitsSuccessors(); i++) {
+            LockSupport.parkNanos(1_000_000);
+        }
+        int heldMillis =
+                node.dataLoops().stream().mapToInt(loop -> loop.bundles().heldByOthersMillis()).max().orElse(0);
+        for (int i = 0; i < heldMillis; i++) {
             LockSupport.parkNanos(1_000_000);
         }
     }

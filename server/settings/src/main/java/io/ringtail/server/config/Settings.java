@@ -491,6 +491,11 @@ public final class Settings {
             SettingType.bytes(1 << 20, 1L << 30),
             Long.toString(64L << 20),
             "bytes that may wait to be sent on one connection to another node");
+    public static final Setting FORWARDED_MESSAGE_RATE = fixedAtStart(
+            "forwarded-message-rate",
+            SettingType.number(10, 1_000_000_000, "messages"),
+            "10000",
+            "messages with forwarded commands that an event loop takes in a second before it asks for larger ones");
     public static final Setting PEER_COMPRESSION = changeable(
             "peer-compression",
             SettingType.oneOf("none", "datacenters", "all"),

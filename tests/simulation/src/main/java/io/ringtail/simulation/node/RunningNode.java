@@ -176,6 +176,7 @@ final class RunningNode implements SimulatedNode {
                         waits.driftMaxMillis(),
                         StreamRates.DEFAULT,
                         sizes.heldElementsMax(),
+                        sizes.forwardedMessageRate(),
                         setup.program().protocolVersion()),
                 new ClusterNode.Place(
                         store,
@@ -611,6 +612,11 @@ final class RunningNode implements SimulatedNode {
         StampLayout layout = node.leadership().stamps.layout();
         int count = position < layout.size() ? layout.at(position).readableCount() : SlotStamp.NOT_IN_SYNC;
         return count == SlotStamp.NOT_IN_SYNC ? null : new Stamp(layout.at(position).base(), count);
+    }
+
+    @Override
+    public boolean hasDelayedBundles() {
+        return node.dataLoops().stream().anyMatch(loop -> loop.bundles().delayedCount() > 0);
     }
 
     @Override

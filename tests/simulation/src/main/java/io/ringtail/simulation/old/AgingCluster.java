@@ -42,7 +42,7 @@ final class AgingCluster implements AutoCloseable {
 
     private final SimulatedWorld world;
     private final Journal journal;
-    private NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD);
+    private NodeFactory factory = new RunningNodeFactory(NodeWaits.OLD, NodeSizes.TINY.withEarlyPace());
     private final RandomGenerator random;
     private final List<Keyspace> keyspaces;
     private final int dataLoops;
@@ -82,6 +82,7 @@ final class AgingCluster implements AutoCloseable {
                         tiny.heldElementsMax(),
                         tiny.entryChangesMax(),
                         tiny.longCount(),
+                        NodeSizes.OF_SERVER.forwardedMessageRate(),
                         NodeSizes.OF_SERVER.bufferBytes(),
                         tiny.cacheBytes(),
                         NodeSizes.OF_SERVER.repair()));

@@ -106,6 +106,9 @@ final class Lives {
         if (members.stream().map(Member::weight).distinct().count() > 1) {
             journal.reach(Milestone.UNEQUAL_WEIGHTS);
         }
+        if (cluster.indexes().stream().map(cluster::node).anyMatch(SimulatedNode::hasDelayedBundles)) {
+            journal.reach(Milestone.COMMANDS_PACED);
+        }
         if (cluster.isMixed()) {
             journal.reach(Milestone.MIXED_VERSIONS);
         }

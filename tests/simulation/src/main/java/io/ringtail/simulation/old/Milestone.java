@@ -30,6 +30,8 @@ public enum Milestone {
     OLD_COPY_STARTED,
     BACKUP_RESTORED,
     TEN_MEMBERS,
+    /** Forwarded commands wait for a leader's pace. */
+    COMMANDS_PACED,
     /** Members stand in several racks, and are more than the replicas of a key. */
     SEVERAL_RACKS,
     UNEQUAL_WEIGHTS,

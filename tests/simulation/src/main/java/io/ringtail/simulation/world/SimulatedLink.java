@@ -1,6 +1,8 @@
 package io.ringtail.simulation.world;
 
+import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.transport.Bundle;
 import io.ringtail.cluster.transport.Pairing;
 import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.ReplyPath;
@@ -179,6 +181,17 @@ final class SimulatedLink {
         }
     }
 
+    /** The type of a message, or those of a bundle's parts. */
+    private static List<Integer> typesIn(byte[] message, int offset, int size) {
+        int type = message[offset] & 0xFF;
+        if (type != MessageType.BUNDLE.code() && type != MessageType.BUNDLE_REPLY.code()) {
+            return List.of(type);
+        }
+        List<Integer> types = new ArrayList<>();
+        Bundle.unpack(message, offset, size, (_, start, _) -> types.add((int) message[start]));
+        return types;
+    }
+
     /** One direction. */
     final class Channel {
         private final SimulatedTransport from;
@@ -273,13 +286,17 @@ final class SimulatedLink {
         private void deliver(Batch batch) {
             underWayBytes -= batch.bytes.length;
             if (world.costs() instanceof TurnCosts costs) {
-                to.loop().work(costs.socketNanos() + batch.ends.size() * costs.messageNanos());
+                to.loop().work(costs.socketNanos());
             }
             if (this == replies) {
                 heardMillis = network.pulseMillis();
             }
             int start = 0;
             for (int end : batch.ends) {
+                if (world.costs() instanceof TurnCosts costs) {
+                    // A bundle saves none of the work on its parts.
+                    to.loop().work(typesIn(batch.bytes, start, end - start).size() * costs.messageNanos());
+                }
                 if (this == requests) {
                     deliverRequest(batch.bytes, start, end - start);
                 } else if (upAtInitiator) {
@@ -310,7 +327,11 @@ final class SimulatedLink {
                 to.loop().arrive(network.random().nextLong(DUPLICATE_SPREAD_NANOS), () -> to.listener()
                         .request(nowhere, copy, 0, copy.length));
             }
-            if (!network.loses(from.loop().machine(), to.loop().machine(), bytes[offset] & 0xFF)) {
+            boolean isLost = false;
+            for (int type : typesIn(bytes, offset, size)) {
+                isLost |= network.loses(from.loop().machine(), to.loop().machine(), type);
+            }
+            if (!isLost) {
                 to.listener().request(replyPath, bytes, offset, size);
             }
         }

@@ -6,6 +6,7 @@ import io.ringtail.cluster.transport.Links;
 import io.ringtail.cluster.transport.Pings;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.cluster.transport.TransportListener;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -60,6 +61,7 @@ public final class SimulatedTransport implements Transport, Links {
     private final Map<Long, Pings.Doubts> doubts;
     private final Map<Long, Peer> peers = new LinkedHashMap<>();
     private final List<SimulatedLink.Channel> toFlush = new ArrayList<>();
+    private final ArrayDeque<Runnable> lastSteps = new ArrayDeque<>();
     private @Nullable TransportListener listener;
 
     SimulatedTransport(SimulatedNetwork network, SimulatedLoop loop, int kind, long memberId, Dialect dialect,
@@ -154,7 +156,18 @@ public final class SimulatedTransport implements Transport, Links {
     }
 
     @Override
+    public void beforeSending(Runnable step) {
+        lastSteps.add(step);
+        if (!loop.isInTurn()) {
+            loop.arrive(0, () -> {});
+        }
+    }
+
+    @Override
     public void flush() {
+        while (!lastSteps.isEmpty()) {
+            lastSteps.remove().run();
+        }
         for (int i = 0; i < toFlush.size(); i++) {
             toFlush.get(i).flush();
         }

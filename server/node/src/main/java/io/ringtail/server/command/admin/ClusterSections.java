@@ -105,6 +105,7 @@ record ClusterSections(Services services) {
                 .add("reads_confirmed", ofLoops(node, loop -> loop.quorums().readsConfirmed()))
                 .add("reads_doubted", ofLoops(node, loop -> loop.quorums().readsDoubted()))
                 .add("reads_hedged", ofLoops(node, loop -> loop.quorums().readsHedged()))
+                .add("bundles_delayed", ofLoops(node, loop -> loop.bundles().delayedCount()))
                 .add("reads_repaired", ofLoops(node, loop -> loop.quorums().readsRepaired()))
                 .add("writes_revised", ofLoops(node, loop -> loop.quorums().writesRevised()))
                 .add("reads_failed", services.metrics().errors.failedReads())

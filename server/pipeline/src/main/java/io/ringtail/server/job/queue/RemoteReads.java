@@ -1,5 +1,6 @@
 package io.ringtail.server.job.queue;
 
+import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
@@ -13,6 +14,7 @@ import io.ringtail.cluster.transport.Calls;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.job.pipeline.Turns;
+import java.util.function.LongPredicate;
 
 /**
  * Forwards reads of keys that this node lacks, as a proxy does. A read has no effect, so a second replica gets it too
@@ -23,6 +25,8 @@ public final class RemoteReads {
     private static final int SMALL_REPLY_BYTES = 4096;
     /** The replies that are on their way to one loop may take about this part of the free memory of clients. */
     private static final int MEMORY_SHARE = 8;
+    /** Writes may overtake the reads of a follower, so it has to take a read at least so much sooner. */
+    private static final long SOONER_NANOS_MIN = 1_000_000;
 
     private final DataLoop links;
     private final Turns turns;
@@ -47,8 +51,7 @@ public final class RemoteReads {
         MemoryBudget memory = links.quorums().memory();
         long share = (memory.limitBytes() - memory.occupiedBytes()) / MEMORY_SHARE / ++raceCount;
         Race race = new Race(batch, (int) Math.max(SMALL_REPLY_BYTES, Math.min(replyBytesMax, share)));
-        long substitute = hedges.isLate(memberId) ? race.punctualReplica() : Places.NOBODY;
-        race.ask(substitute == Places.NOBODY ? memberId : substitute);
+        race.ask(race.soonestInsteadOf(memberId));
     }
 
     /** One batch, and the one or two replicas that run it. */
@@ -63,11 +66,35 @@ public final class RemoteReads {
             this.replyBytesMax = replyBytesMax;
         }
 
-        long punctualReplica() {
+        /** A leader that is late or has a pace shares its reads with its followers. */
+        long soonestInsteadOf(long leaderId) {
+            long soonest = leaderId;
+            while (waitNanos(soonest) > SOONER_NANOS_MIN) {
+                long nanos = waitNanos(soonest);
+                long sooner = replica(each -> waitNanos(each) >= nanos - SOONER_NANOS_MIN);
+                if (sooner == Places.NOBODY) {
+                    break;
+                }
+                soonest = sooner;
+            }
+            return soonest;
+        }
+
+        private long waitNanos(long memberId) {
+            if (hedges.isLate(memberId)) {
+                return Long.MAX_VALUE;
+            }
+            // Writes that have outrun a read here would do so at the other follower.
+            return batch.next().findings().has(Finding.OUTRUN)
+                    ? 0
+                    : links.bundles().waitNanos(memberId);
+        }
+
+        private long replica(LongPredicate isAvoided) {
             return links.execution()
                     .owners()
                     .readers
-                    .of(dispatcher.keysOf(batch.next()).getFirst(), hedges::isLate);
+                    .of(dispatcher.keysOf(batch.next()).getFirst(), isAvoided);
         }
 
         void ask(long memberId) {
@@ -117,12 +144,12 @@ public final class RemoteReads {
 
         private final class Sent extends Hedges.Asked {
             Sent(long memberId) {
-                hedges.super(memberId);
+                hedges.super(memberId, links.bundles().waitNanos(memberId));
             }
 
             @Override
             protected void hedge() {
-                long second = askedCount == 1 && !batch.isOver() ? punctualReplica() : Places.NOBODY;
+                long second = askedCount == 1 && !batch.isOver() ? replica(hedges::isLate) : Places.NOBODY;
                 if (second != Places.NOBODY) {
                     links.quorums().countHedge();
                     ask(second);
