@@ -75,6 +75,8 @@ public final class BundleIntake {
 
     private void takeBurst() {
         burstBytes = 0;
+        // The sender of a closed link has failed its commands, and this loop may be closed too.
+        burst.keySet().removeIf(link -> !link.isOpen());
         for (ReplyPath link : List.copyOf(burst.keySet())) {
             try {
                 takeWaiting(link);
@@ -144,6 +146,11 @@ public final class BundleIntake {
             link.send(bundle.bytes(), start, bundle.endOffset() - start);
             bundle.clear();
             hasTold = true;
+        }
+
+        @Override
+        public void requestFailed(Throwable cause) {
+            link.requestFailed(cause);
         }
 
         @Override

@@ -127,6 +127,17 @@ final class BundlingTransportTest implements Transport, Loop {
     }
 
     @Test
+    void aBurstLeavesOutTheCommandsOfAClosedLink() {
+        becomePopular();
+        Sender gone = new Sender();
+        gone.bring(message(MessageType.JOBS, 1));
+        new Sender().bring(message(MessageType.JOBS, 2));
+        gone.isOpen = false;
+        run(timers);
+        assertThat(handled).containsExactly(2);
+    }
+
+    @Test
     void aMalformedBundleInABurstEndsOnlyItsLink() {
         becomePopular();
         byte[] whole = bundle(message(MessageType.JOBS, 1));
@@ -179,6 +190,7 @@ final class BundlingTransportTest implements Transport, Loop {
 
     private final class Sender implements ReplyPath {
         final List<Throwable> failures = new ArrayList<>();
+        boolean isOpen = true;
 
         void bring(byte[] message) {
             intake.request(this, message, 0, message.length);
@@ -192,6 +204,11 @@ final class BundlingTransportTest implements Transport, Loop {
         @Override
         public void send(byte[] message, int offset, int size) {
             boolean ignored = BundlingTransportTest.this.send(MEMBER, message, offset, size);
+        }
+
+        @Override
+        public boolean isOpen() {
+            return isOpen;
         }
 
         @Override

@@ -341,7 +341,10 @@ final class LoopTurns implements Turns, CurrentTurn {
         if (!ready.isEmpty() && execution.isDistributed()) {
             dispatcher.section().leave();
             post.endTurn();
-            sendReadyExcept(new HashSet<>(answered));
+            // The reply to a write must not overtake its invalidation, which leaves at the turn's end.
+            if (pushedTo.isEmpty()) {
+                sendReadyExcept(new HashSet<>(answered));
+            }
         }
     }
 
