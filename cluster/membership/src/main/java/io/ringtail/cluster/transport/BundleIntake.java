@@ -19,7 +19,6 @@ import java.util.Map;
 public final class BundleIntake {
 
     private static final int BURSTS_PER_PACE = 4;
-    private static final int BURST_MILLIS_MAX = 10;
     private static final int BURST_BYTES_MAX = 256 << 10;
 
     /** Takes one request, which is valid until this returns. */
@@ -60,7 +59,7 @@ public final class BundleIntake {
         if (pace.countForwarded(senders.size(), loop.nanoTime())) {
             senders.clear();
         }
-        int burstMillis = Math.min(BURST_MILLIS_MAX, pace.millis() / BURSTS_PER_PACE);
+        int burstMillis = pace.millis() / BURSTS_PER_PACE;
         if (burstMillis == 0 || size > BURST_BYTES_MAX - burstBytes) {
             takeWaiting(link);
             takeCommands(link, message, offset, size);

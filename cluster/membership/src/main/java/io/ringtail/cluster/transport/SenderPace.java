@@ -16,8 +16,8 @@ final class SenderPace {
     /** A pace that has not been renewed for so long is void. */
     static final long VALID_NANOS = 3 * WINDOW_NANOS;
 
-    /** With less tolerance, ordinary loops pace each other, and all of them serve less. */
-    private static final double TOLERATED_RATIO = 1.07;
+    /** Busy senders report most often, so a loop settles some percent higher. Less tolerance costs throughput. */
+    private static final double TOLERATED_RATIO = 1.05;
 
     /** Senders learn of a change late, so a whole correction would overshoot. */
     private static final double GAIN = 0.7;
