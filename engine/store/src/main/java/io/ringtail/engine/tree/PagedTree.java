@@ -272,7 +272,10 @@ public final class PagedTree extends Tree {
             Run entries = rootRun.slice(0, rootRun.count);
             long[] oldSummary = summary.clone();
             Writers oldWriters = new Writers().copyOf(writers);
+            int oldChangedKeysBefore = changedKeysBefore;
             undo.addSnapshot(() -> {
+                // The old root was balanced for this count. With a lower one, its save would have to read pages.
+                changedKeysBefore = oldChangedKeysBefore;
                 root = oldRoot;
                 rootRun.count = 0;
                 rootRun.append(entries, 0, entries.count);
