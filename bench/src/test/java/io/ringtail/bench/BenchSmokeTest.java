@@ -79,6 +79,24 @@ class BenchSmokeTest {
     }
 
     @Test
+    void theSimulationCountsLeadersAndMessages() {
+        Run run = bench(
+                "scale",
+                "--simulated",
+                "--nodes=3",
+                "--only=strings",
+                "--modes=plain",
+                "--pipeline=1",
+                "--clients=2",
+                "--further=hot-counter");
+        assertThat(run.code).as(run.output).isZero();
+        assertThat(run.output)
+                .containsPattern("(?m)^3 +16384 +[1-9] +1 +[1-9]")
+                .containsPattern("(?m)^strings +plain +1 +3 +[0-9]")
+                .containsPattern("(?m)^3 +hot-counter +[0-9]");
+    }
+
+    @Test
     void aDatacenterIsCutOffLostFencedAndAddedAnew() {
         Run run = bench(
                 "datacenters",

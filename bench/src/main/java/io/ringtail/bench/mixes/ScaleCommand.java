@@ -6,15 +6,12 @@ import io.ringtail.bench.TextTable;
 import io.ringtail.bench.load.RedisCluster;
 import io.ringtail.bench.load.ServerUnderTest;
 import io.ringtail.bench.load.SystemUnderTest;
-import io.ringtail.simulation.scale.Counts;
 import io.ringtail.simulation.scale.GrownCluster;
-import io.ringtail.simulation.scale.IdleCounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,14 +26,6 @@ public final class ScaleCommand extends Subcommand {
     private static final int ANY_CORE = -1;
     private static final int REAL_NODES_MAX = 30;
     private static final int ROUNDS = 5;
-    /** Every link is pinged in that time. */
-    private static final int IDLE_SECONDS = 30;
-
-    /**
-     * A node's clients fall into step and out of it again, which changes its messages by a fifth for seconds. Among
-     * many nodes, a shorter count would show only who has had bad luck.
-     */
-    private static final int MESSAGES_EACH_MIN = 15_000;
 
     @Option(
             names = "--nodes",
@@ -81,6 +70,13 @@ public final class ScaleCommand extends Subcommand {
     private boolean isSimulated;
 
     @Option(
+            names = "--further",
+            paramLabel = "MIX",
+            split = ",",
+            description = "more mixes for --simulated, of any keys, with plain clients and no pipelines; a list")
+    private List<String> plainMixes = List.of();
+
+    @Option(
             names = "--modes",
             paramLabel = "MODE",
             split = ",",
@@ -105,7 +101,8 @@ public final class ScaleCommand extends Subcommand {
         requireWithin("--seconds", seconds, 0.01, 3600);
         requireWithin("--warmup-seconds", warmupSeconds, 0, 3600);
         requireWithin("--keys", keysEach, 1, Integer.MAX_VALUE / 200);
-        List<Mix> ignored = Mix.named(mixes, Mix.known());
+        List<Mix> ignored =
+                Mix.named(Stream.concat(mixes.stream(), plainMixes.stream()).toList(), Mix.known());
         List<Integer> ascending = sizes.stream().distinct().sorted().toList();
         if (!isSimulated) {
             int sum = ascending.stream().mapToInt(Integer::intValue).sum();
@@ -114,67 +111,28 @@ public final class ScaleCommand extends Subcommand {
         if (isSimulated && plot != null) {
             throw new IllegalArgumentException("--plot needs the CPU times of real nodes, and not --simulated");
         }
+        if (!isSimulated && !plainMixes.isEmpty()) {
+            throw new IllegalArgumentException("--further needs --simulated");
+        }
         if (plot != null) {
             Svg.requireWritable(plot);
         }
-        say(isSimulated ? count(ascending) : measure(ascending));
+        (isSimulated ? count(ascending) : List.of(measure(ascending))).forEach(this::say);
         if (plot != null) {
             Files.writeString(plot, new ScalePlot(rows).svg());
         }
         return 0;
     }
 
-    private TextTable count(List<Integer> ascending) throws IOException {
-        TextTable table = new TextTable()
-                .row(
-                        "mix",
-                        "clients",
-                        "pipeline",
-                        "nodes",
-                        "socket writes/op",
-                        "messages/op",
-                        "fetches/1000 op",
-                        "B/op",
-                        "logged B/op",
-                        "busiest node");
+    private List<TextTable> count(List<Integer> ascending) throws IOException {
+        CountedSizes counted = new CountedSizes(load(clientModes), plainMixes, this::progress);
         try (GrownCluster cluster = new GrownCluster(loops)) {
             for (int size : ascending) {
                 cluster.growTo(size);
-                IdleCounts idle = IdleCounts.of(cluster, IDLE_SECONDS);
-                say(
-                        "Of %d idle nodes, each sends %.0f messages a second, and none over %d in any second.",
-                        size, idle.mean(), idle.busiestSecond());
-                for (String mix : mixes) {
-                    SimulatedScale filled = new SimulatedScale(cluster, mix);
-                    for (ClientMode mode : clientModes) {
-                        for (int pipeline : pipelines) {
-                            Counts each = filled.count(mode, clientsEach, pipeline, MESSAGES_EACH_MIN);
-                            progress(String.format(
-                                    Locale.ROOT,
-                                    "%s on %d nodes, %s by %d: busiest node %.3f, %.3f fetches in a million",
-                                    mix,
-                                    size,
-                                    mode.title(),
-                                    pipeline,
-                                    each.busiestNode(),
-                                    1e6 * each.fetches()));
-                            table.row(
-                                    mix,
-                                    mode.title(),
-                                    pipeline,
-                                    size,
-                                    each.socketWrites(),
-                                    each.messages(),
-                                    1000 * each.fetches(),
-                                    each.bytes(),
-                                    each.loggedBytes(),
-                                    each.busiestNode());
-                        }
-                    }
-                }
+                counted.count(cluster);
             }
         }
-        return table;
+        return counted.tables();
     }
 
     private TextTable measure(List<Integer> ascending) throws IOException {

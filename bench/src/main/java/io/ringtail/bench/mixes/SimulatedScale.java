@@ -67,19 +67,41 @@ final class SimulatedScale {
 
     /** @param messagesEachMin the load goes on until a node has handled about so many */
     Counts count(ClientMode mode, int clientsEach, int pipeline, int messagesEachMin) throws IOException {
+        IntFunction<Counts> load = load(mode, clientsEach, pipeline);
+        int batches = batches(clientsEach, pipeline);
+        Counts warmUp = warmUp(load, batches);
+        int counted = mode == ClientMode.CLUSTER || pipeline == 1 ? FEW_MESSAGES_FACTOR * batches : batches;
+        // Two nodes handle each message.
+        int enough = (int) (cluster.size() * messagesEachMin / (2 * warmUp.messages() * pipeline));
+        return load.apply(Math.max(counted, enough));
+    }
+
+    /** Long enough for the means of all nodes, but not for the busiest node. */
+    Counts countPlainBriefly(int clientsEach) throws IOException {
+        IntFunction<Counts> load = load(ClientMode.PLAIN, clientsEach, 1);
+        int batches = batches(clientsEach, 1);
+        Counts ignored = warmUp(load, batches);
+        return load.apply(batches / 2);
+    }
+
+    private int batches(int clientsEach, int pipeline) {
+        return cluster.size() * clientsEach * Math.max(BATCHES_PER_CLIENT_MIN, OPERATIONS_PER_CLIENT / pipeline);
+    }
+
+    /** Nodes learn how long answers take under this load, and keep the collections that it reads. */
+    private Counts warmUp(IntFunction<Counts> load, int batches) {
+        cluster.rest();
+        return load.apply(batches / 2);
+    }
+
+    /** The function sends so many batches. */
+    private IntFunction<Counts> load(ClientMode mode, int clientsEach, int pipeline) throws IOException {
         Map<Integer, BitSet> slots = mode == ClientMode.CLUSTER ? slotsOf(cluster) : Map.of();
         List<MixClient> clients = IntStream.range(0, cluster.size())
                 .mapToObj(node -> client(mix.operations(), pipeline, draws).onlyIn(slots.get(node)))
                 .toList();
-        int batches = cluster.size() * clientsEach * Math.max(BATCHES_PER_CLIENT_MIN, OPERATIONS_PER_CLIENT / pipeline);
         IntFunction<List<List<String>>> batchFor =
                 node -> EncodedCommands.words(clients.get(node).next(pipeline));
-        cluster.rest();
-        // Nodes learn how long answers take under this load, and keep the collections that it reads.
-        Counts warmUp = cluster.load(clientsEach, batches / 2, pipeline, batchFor);
-        int counted = mode == ClientMode.CLUSTER || pipeline == 1 ? FEW_MESSAGES_FACTOR * batches : batches;
-        // Two nodes handle each message.
-        int enough = (int) (cluster.size() * messagesEachMin / (2 * warmUp.messages() * pipeline));
-        return cluster.load(clientsEach, Math.max(counted, enough), pipeline, batchFor);
+        return batches -> cluster.load(clientsEach, batches, pipeline, batchFor);
     }
 }

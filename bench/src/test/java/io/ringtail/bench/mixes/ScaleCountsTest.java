@@ -2,8 +2,6 @@ package io.ringtail.bench.mixes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringtail.cluster.shard.Claim;
-import io.ringtail.cluster.shard.Shards;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.protocol.client.Reply;
 import io.ringtail.simulation.scale.Counts;
@@ -70,20 +68,10 @@ final class ScaleCountsTest {
     }
 
     private static void assertClientsAreSentToLeadersWithOneTeam(GrownCluster cluster) throws IOException {
-        Map<Integer, BitSet> announced = SimulatedScale.slotsOf(cluster);
-        assertThat(announced.values().stream().mapToInt(BitSet::cardinality).sum())
-                .isEqualTo(HashSlot.COUNT);
-        assertThat(SlotMap.of(cluster.ask(0, "CLUSTER", "SLOTS")).rangeCount()).isLessThanOrEqualTo(3 * cluster.size());
-        announced.forEach((node, slots) -> {
-            Shards shards = cluster.node(node).leadership().local.shards();
-            List<Shards.Seat> seats = slots.stream()
-                    .mapToObj(slot -> shards.seats.get(slot / shards.slotsEach()))
-                    .toList();
-            assertThat(seats.stream().map(Shards.Seat::council).distinct()).hasSize(1);
-            assertThat(seats)
-                    .allMatch(seat -> cluster.node(node).leadership().routes().of(seat.shard()) instanceof Claim claim
-                            && claim.memberId() == cluster.node(node).memberId());
-        });
+        AnnouncedLeaders leaders = AnnouncedLeaders.of(cluster);
+        assertThat(leaders.ledSlots()).isEqualTo(HashSlot.COUNT);
+        assertThat(leaders.ranges()).isLessThanOrEqualTo(3 * cluster.size());
+        assertThat(leaders.replicaSetsMax()).isEqualTo(1);
     }
 
     private void assertCounts(SimulatedScale filled, String mix, int size, int pipeline) throws IOException {
