@@ -85,7 +85,7 @@ class BenchSmokeTest {
                 "--simulated",
                 "--nodes=3",
                 "--only=strings",
-                "--modes=plain",
+                "--modes=PLAIN",
                 "--pipeline=1",
                 "--clients=2",
                 "--further=hot-counter");
