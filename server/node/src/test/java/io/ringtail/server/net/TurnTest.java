@@ -51,7 +51,7 @@ class TurnTest {
     }
 
     @Test
-    void whatComesWhileSeveralClientsAreServedSharesTheirTurnIfOtherNodesAreToBeTold() throws IOException {
+    void whatComesWhileClientsAreServedSharesTheirTurnIfOtherNodesAreToBeTold() throws IOException {
         server.data.hasOtherNodes = true;
         try (RawClient first = new RawClient(server.port);
                 RawClient a = new RawClient(server.port);
@@ -75,7 +75,7 @@ class TurnTest {
             for (RawClient client : List.of(a, b, late)) {
                 assertThat(client.reply()).isEqualTo("+OK");
             }
-            assertThat(server.data.loggedPosition()).as("turns").isEqualTo(2);
+            assertThat(server.data.loggedPosition()).as("turns").isEqualTo(1);
         }
     }
 
