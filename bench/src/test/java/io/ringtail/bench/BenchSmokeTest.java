@@ -93,7 +93,7 @@ class BenchSmokeTest {
         assertThat(run.output)
                 .containsPattern("(?m)^3 +16384 +[1-9] +1 +[1-9]")
                 .containsPattern("(?m)^strings +plain +1 +3 +[0-9]")
-                .containsPattern("(?m)^3 +hot-counter +[0-9]");
+                .containsPattern("(?m)^3 +1 +hot-counter +[0-9]");
     }
 
     @Test

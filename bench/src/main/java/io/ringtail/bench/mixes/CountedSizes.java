@@ -5,8 +5,12 @@ import io.ringtail.simulation.scale.Counts;
 import io.ringtail.simulation.scale.GrownCluster;
 import io.ringtail.simulation.scale.IdleCounts;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The tables of {@code bench scale --simulated}, which get rows for each size of a cluster. Confined to one thread. */
@@ -46,10 +50,10 @@ final class CountedSizes {
                     "logged B/op",
                     "busiest node");
 
-    private final TextTable plain =
-            new TextTable().row("nodes", "costliest further mix", "its socket writes/op", "most fetches/1000 op");
+    private final TextTable plain = new TextTable()
+            .row("nodes", "pipeline", "costliest further mix", "its socket writes/op", "most fetches/1000 op");
 
-    /** @param plainMixes further mixes, for plain clients without pipelines */
+    /** @param plainMixes further mixes, for plain clients */
     CountedSizes(ScaleTurns.Load load, List<String> plainMixes, Consumer<String> progress) {
         this.load = load;
         this.plainMixes = plainMixes;
@@ -97,17 +101,27 @@ final class CountedSizes {
     }
 
     private void countPlainMixes(GrownCluster cluster) throws IOException {
-        String costliest = "";
-        double socketWritesMax = 0;
-        double fetchesMax = 0;
+        Map<Integer, Map<String, Counts>> byPipeline = new TreeMap<>();
         for (String mix : plainMixes) {
-            Counts each = new SimulatedScale(cluster, mix).countPlainBriefly(load.clientsEach());
-            report(mix + " on " + cluster.size() + " nodes", each);
-            costliest = each.socketWrites() > socketWritesMax ? mix : costliest;
-            socketWritesMax = Math.max(socketWritesMax, each.socketWrites());
-            fetchesMax = Math.max(fetchesMax, each.fetches());
+            SimulatedScale filled = new SimulatedScale(cluster, mix);
+            for (int pipeline : filled.pipelinesOf(load.pipelines())) {
+                Counts each = filled.countPlainBriefly(load.clientsEach(), pipeline);
+                report(mix + " on " + cluster.size() + " nodes by " + pipeline, each);
+                byPipeline.computeIfAbsent(pipeline, _ -> new TreeMap<>()).put(mix, each);
+            }
         }
-        plain.row(cluster.size(), costliest, socketWritesMax, 1000 * fetchesMax);
+        byPipeline.forEach((pipeline, byMix) -> {
+            Map.Entry<String, Counts> costliest = Collections.max(
+                    byMix.entrySet(), Map.Entry.comparingByValue(Comparator.comparingDouble(Counts::socketWrites)));
+            double fetchesMax =
+                    byMix.values().stream().mapToDouble(Counts::fetches).max().orElseThrow();
+            plain.row(
+                    cluster.size(),
+                    pipeline,
+                    costliest.getKey(),
+                    costliest.getValue().socketWrites(),
+                    1000 * fetchesMax);
+        });
     }
 
     private void report(String row, Counts counts) {

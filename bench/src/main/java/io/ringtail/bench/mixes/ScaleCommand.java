@@ -73,7 +73,7 @@ public final class ScaleCommand extends Subcommand {
             names = "--further",
             paramLabel = "MIX",
             split = ",",
-            description = "more mixes for --simulated, of any keys, with plain clients and no pipelines; a list")
+            description = "more mixes for --simulated, of any keys, with plain clients; a list")
     private List<String> plainMixes = List.of();
 
     @Option(

@@ -76,10 +76,15 @@ final class SimulatedScale {
         return load.apply(Math.max(counted, enough));
     }
 
+    /** See {@link Mix#pipelinesOf}. */
+    List<Integer> pipelinesOf(List<Integer> pipelines) {
+        return mix.pipelinesOf(pipelines);
+    }
+
     /** Long enough for the means of all nodes, but not for the busiest node. */
-    Counts countPlainBriefly(int clientsEach) throws IOException {
-        IntFunction<Counts> load = load(ClientMode.PLAIN, clientsEach, 1);
-        int batches = batches(clientsEach, 1);
+    Counts countPlainBriefly(int clientsEach, int pipeline) throws IOException {
+        IntFunction<Counts> load = load(ClientMode.PLAIN, clientsEach, pipeline);
+        int batches = cluster.size() * clientsEach * Math.max(2, Math.ceilDiv(OPERATIONS_PER_CLIENT, pipeline));
         Counts ignored = warmUp(load, batches);
         return load.apply(batches / 2);
     }
