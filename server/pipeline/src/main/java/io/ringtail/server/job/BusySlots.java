@@ -1,6 +1,7 @@
 package io.ringtail.server.job;
 
 import io.ringtail.engine.record.HashSlot;
+import java.util.BitSet;
 
 /**
  * The slots that one event loop keeps writing, for its own clients or those of other nodes. Other replicas would seldom
@@ -15,9 +16,12 @@ public final class BusySlots {
     // Both are empty on a node that has always been alone.
     private int[] openLanes = {};
     private int[] writtenMillis = {};
-    private int allOpenLanes;
 
     private int[] stalledMillis = {};
+    // Every read asks about its slot. These bits stay in the processor's cache, and the arrays do not.
+    private final BitSet open = new BitSet();
+    private final BitSet mayStall = new BitSet();
+
     /** 0 if no slot has stalled lately. */
     private long lastStallMillis;
 
@@ -28,12 +32,11 @@ public final class BusySlots {
             writtenMillis = new int[HashSlot.COUNT];
         }
         openLanes[slot]++;
-        allOpenLanes++;
+        open.set(slot);
     }
 
     public void closed(int slot) {
-        openLanes[slot]--;
-        allOpenLanes--;
+        open.set(slot, --openLanes[slot] > 0);
     }
 
     /** Such a job has been answered, and was no read. */
@@ -47,6 +50,7 @@ public final class BusySlots {
             stalledMillis = new int[HashSlot.COUNT];
         }
         stalledMillis[slot] = (int) nowMillis;
+        mayStall.set(slot);
         lastStallMillis = nowMillis;
     }
 
@@ -59,17 +63,18 @@ public final class BusySlots {
      */
     public boolean stalls(int slot, long nowMillis) {
         lastStallMillis = nowMillis - lastStallMillis > STALL_MILLIS ? 0 : lastStallMillis;
-        return Integer.compareUnsigned((int) nowMillis - stalledMillis[slot], STALL_MILLIS) <= 0;
+        if (mayStall.get(slot) && Integer.compareUnsigned((int) nowMillis - stalledMillis[slot], STALL_MILLIS) > 0) {
+            mayStall.clear(slot);
+        }
+        return mayStall.get(slot);
     }
 
     public boolean isEmpty() {
-        return allOpenLanes == 0;
+        return open.isEmpty();
     }
 
     /** A leader that has fallen silent answers no writes, so reads soon stop going to it. */
     public boolean has(int slot, long nowMillis) {
-        return !isEmpty()
-                && openLanes[slot] > 0
-                && Integer.compareUnsigned((int) nowMillis - writtenMillis[slot], RECENT_MILLIS) <= 0;
+        return open.get(slot) && Integer.compareUnsigned((int) nowMillis - writtenMillis[slot], RECENT_MILLIS) <= 0;
     }
 }

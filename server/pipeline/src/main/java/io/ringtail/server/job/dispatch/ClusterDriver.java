@@ -60,7 +60,7 @@ record ClusterDriver(
     /** Whether a job that could run at once would only be overtaken by other jobs of its slot, or wait for them. */
     private boolean belongsInGroup(Job job) {
         if (!job.isAnnounced()) {
-            return isReadOfBusySlot(job) || routes.wouldStall(job);
+            return routes.meetsOthers(job);
         }
         if (execution.mayBlock() || job.client().isPlaced() || !job.isBriefRead()) {
             return false;

@@ -161,11 +161,17 @@ final class JobRoutes {
         }
     }
 
-    boolean wouldStall(Job job) {
-        return busySlots.hasStalls()
-                && isPlain(job)
-                && busySlots.stalls(LocalRuns.firstSlot(job), execution.view().nowMillis())
-                && isLedHere(job);
+    /** Whether a plain read or write would only be overtaken by other jobs of its slot, or wait for them. */
+    boolean meetsOthers(Job job) {
+        boolean mayBeOvertaken = job.isRead() && !busySlots.isEmpty();
+        if (!(mayBeOvertaken || busySlots.hasStalls()) || !isPlain(job)) {
+            return false;
+        }
+        int slot = LocalRuns.firstSlot(job);
+        return (mayBeOvertaken && isBusy(slot))
+                || (busySlots.hasStalls()
+                        && busySlots.stalls(slot, execution.view().nowMillis())
+                        && isLedHere(job));
     }
 
     /** Whether the job is a read or a write of one key that needs no queue. */
