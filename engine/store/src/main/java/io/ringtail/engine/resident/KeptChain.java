@@ -38,9 +38,8 @@ public final class KeptChain extends Resident {
 
     long usedNanos;
 
-    /** When a checkpoint was asked for last; null if none was since the last one. */
-    @Nullable
-    Long wantedNanos;
+    /** The last request for a checkpoint; null if there was none since the last checkpoint. */
+    OwnedChains.@Nullable Request requested;
 
     KeptChain(Key key, ResidentTree tree, Link mark) {
         super(key);

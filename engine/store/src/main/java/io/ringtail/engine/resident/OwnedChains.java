@@ -19,6 +19,14 @@ final class OwnedChains {
     /** For so long after its last use, eviction waits for the checkpoint of a tree. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** @param markHlc see {@link WantedCheckpoints.Wanted} */
+    record Request(long markHlc, long nanos) {
+        /** A request that only frees pages does not stand for the checkpoint that is due next. */
+        boolean standsFor(long otherMarkHlc, long nowNanos) {
+            return Long.compareUnsigned(otherMarkHlc, markHlc) <= 0 && nowNanos - nanos < REPEAT_NANOS;
+        }
+    }
+
     private final ResidentHost host;
     private final ChainLimits limits;
     private final WantedCheckpoints wanted;
@@ -71,8 +79,8 @@ final class OwnedChains {
 
     private void want(KeptChain kept, long markHlc) {
         long nowNanos = host.nanos();
-        if (kept.wantedNanos == null || nowNanos - kept.wantedNanos >= REPEAT_NANOS) {
-            kept.wantedNanos = nowNanos;
+        if (kept.requested == null || !kept.requested.standsFor(markHlc, nowNanos)) {
+            kept.requested = new Request(markHlc, nowNanos);
             wanted.add(kept.key(key), markHlc);
         }
     }

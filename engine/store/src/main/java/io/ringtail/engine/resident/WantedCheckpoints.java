@@ -15,7 +15,12 @@ public final class WantedCheckpoints {
     private static final int COUNT_MAX = 16_384;
 
     /** @param markHlc of the chain that was too long. A checkpoint is wanted unless the mark is later by now */
-    public record Wanted(Key key, long markHlc) {}
+    public record Wanted(Key key, long markHlc) {
+        /** Of two wishes for one tree, returns the one that includes the other. That is this one if they are equal. */
+        public Wanted orLater(Wanted other) {
+            return Long.compareUnsigned(other.markHlc, markHlc) > 0 ? other : this;
+        }
+    }
 
     private final SequencedMap<ByteBuffer, Wanted> byKey = new LinkedHashMap<>();
     private volatile Runnable listener = () -> {};
@@ -32,7 +37,7 @@ public final class WantedCheckpoints {
             isFirst = byKey.isEmpty();
             if (byKey.size() < COUNT_MAX) {
                 Key copy = new Key().setEncoded(key.bytes(), 0, key.size());
-                byKey.put(ByteBuffer.wrap(copy.bytes(), 0, copy.size()), new Wanted(copy, markHlc));
+                byKey.merge(ByteBuffer.wrap(copy.bytes(), 0, copy.size()), new Wanted(copy, markHlc), Wanted::orLater);
             }
         }
         if (isFirst) {

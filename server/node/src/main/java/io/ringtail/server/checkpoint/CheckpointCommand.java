@@ -27,7 +27,8 @@ public final class CheckpointCommand {
                         CommandFlag.ADMIN,
                         CommandFlag.NOSCRIPT,
                         CommandFlag.CHANGES_COLLECTION,
-                        CommandFlag.MAY_TAKE_LONG)
+                        CommandFlag.MAY_TAKE_LONG,
+                        CommandFlag.UPKEEP)
                 .keys(1, 1, 1)
                 .docs(
                         "ringtail",

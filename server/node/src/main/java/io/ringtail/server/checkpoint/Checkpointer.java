@@ -7,8 +7,8 @@ import io.ringtail.server.job.wiring.OwnCommands;
 import io.ringtail.server.session.Parts;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,9 @@ public final class Checkpointer {
     private final WantedCheckpoints wanted;
     private final OwnCommands commands;
     private final Turns turns;
-    private final Set<ByteBuffer> running = new HashSet<>();
+
+    /** The latest wish for each tree whose checkpoint is under way. */
+    private final Map<ByteBuffer, Wanted> running = new HashMap<>();
 
     public Checkpointer(WantedCheckpoints wanted, OwnCommands commands) {
         this.wanted = wanted;
@@ -51,7 +53,10 @@ public final class Checkpointer {
 
     private void beginMore() {
         while (running.size() < CONCURRENT && wanted.take() instanceof Wanted next) {
-            if (running.add(nameOf(next))) {
+            ByteBuffer name = nameOf(next);
+            boolean isNew = !running.containsKey(name);
+            running.merge(name, next, Wanted::orLater);
+            if (isNew) {
                 step(next);
             }
         }
@@ -76,7 +81,10 @@ public final class Checkpointer {
     }
 
     private void end(Wanted tree) {
-        running.remove(nameOf(tree));
+        if (running.remove(nameOf(tree)) instanceof Wanted latest && latest.markHlc() != tree.markHlc()) {
+            // A busy tree is due again before its last step is answered. It queues behind the other trees.
+            wanted.add(latest.key(), latest.markHlc());
+        }
         beginMore();
     }
 }

@@ -4,7 +4,9 @@ import io.ringtail.cluster.quorum.Acceptances;
 import io.ringtail.cluster.quorum.AnswerAhead;
 import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.Origin;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +141,13 @@ public final class JobBatch {
     /** Whether the jobs that are not answered could all run elsewhere. */
     public boolean hasOnlyBriefReads() {
         return !isOver() && jobs.subList(answeredCount, jobs.size()).stream().allMatch(Job::isBriefRead);
+    }
+
+    /** See {@link CommandFlag#UPKEEP}. */
+    public boolean isUpkeep() {
+        return jobs.size() == 1
+                && jobs.getFirst().origin() == Origin.SERVER
+                && jobs.getFirst().command().has(CommandFlag.UPKEEP);
     }
 
     /** Whether each job is answered or handed back. */

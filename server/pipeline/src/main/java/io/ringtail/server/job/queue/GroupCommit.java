@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * takes one round trip for each group, not for each job.
  *
  * <ol>
- *   <li>The jobs of a slot run in the order of their arrival. Only a waiting client may come between them.
+ *   <li>The jobs of a slot run in the order of their {@link SlotLine}. Only a waiting client may come between them.
  *   <li>A job that would have to wait ends the group before it, and is the first of another one.
  *   <li>A slot's next group begins when the last one has its fate. So a job runs again only if its group was void.
  * </ol>

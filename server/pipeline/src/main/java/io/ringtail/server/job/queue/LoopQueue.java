@@ -64,7 +64,7 @@ public final class LoopQueue {
             }
             due.add(line);
         }
-        line.batches.add(batch);
+        line.add(batch);
         if (line.holder() instanceof SlotLine.Holder group) {
             group.batchAdded();
         }
@@ -83,6 +83,7 @@ public final class LoopQueue {
         try {
             for (SlotLine line = due.poll(); line != null; line = due.poll()) {
                 if (line.hasJobs(nowNanos, patienceNanos())) {
+                    line.maybePutUpkeepFirst();
                     (spareGroups.isEmpty() ? new GroupCommit(context) : spareGroups.pop()).begin(line);
                 } else {
                     drop(line);
@@ -101,6 +102,7 @@ public final class LoopQueue {
     }
 
     private void drop(SlotLine line) {
+        line.end();
         if (line.slot() != JobBatch.NO_SLOT) {
             bySlot[line.slot()] = null;
         }
@@ -122,14 +124,16 @@ public final class LoopQueue {
         @Override
         public @Nullable SlotLine nextToJoin() {
             SlotLine line = due.peek();
-            boolean isInTime =
-                    line != null && line.batches.element().overdue(nowNanos, patienceNanos()) == JobBatch.Rest.NONE;
-            return isInTime ? due.remove() : null;
+            if (line == null || line.batches.element().overdue(nowNanos, patienceNanos()) != JobBatch.Rest.NONE) {
+                return null;
+            }
+            line.maybePutUpkeepFirst();
+            return due.remove();
         }
 
         @Override
         public void giveBack(SlotLine line) {
-            line.holdBy(null);
+            line.release();
             while (!line.batches.isEmpty() && line.batches.element().isOver()) {
                 line.batches.remove();
             }
@@ -143,7 +147,7 @@ public final class LoopQueue {
 
         @Override
         public void putFirst(SlotLine line) {
-            line.holdBy(null);
+            line.release();
             due.addFirst(line);
             runSoon();
         }

@@ -4,12 +4,21 @@ import io.ringtail.server.job.pipeline.JobBatch;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** The batches that wait for one slot, in the order of their arrival. Reused; confined to its event loop. */
+/**
+ * The batches that wait for one slot. Those of clients keep the order of their arrival. Reused; confined to its event
+ * loop.
+ */
 final class SlotLine {
 
     final ArrayDeque<JobBatch> batches = new ArrayDeque<>(2);
     private int slot;
     private @Nullable Holder holder;
+
+    /** Those of the {@link #batches} that may overtake, and maybe some that are over. */
+    private final ArrayDeque<JobBatch> upkeep = new ArrayDeque<>(0);
+
+    /** The batch that was first when upkeep last went ahead. */
+    private @Nullable JobBatch overtaken;
 
     /** The group that runs or commits the line's first jobs. */
     interface Holder {
@@ -24,6 +33,41 @@ final class SlotLine {
         slot = ofSlot;
     }
 
+    /** Lets go of all batches, so that a spare line holds no requests. */
+    void end() {
+        upkeep.clear();
+        overtaken = null;
+    }
+
+    void add(JobBatch batch) {
+        batches.add(batch);
+        if (batch.isUpkeep()) {
+            upkeep.add(batch);
+        }
+    }
+
+    /**
+     * Moves a step of upkeep to the front of a line that no group holds. If each step of a checkpoint waited behind all
+     * clients, the chain would grow by their whole backlog for each step. The first batch gives way only once, so that
+     * the steps of several trees cannot starve the clients.
+     */
+    void maybePutUpkeepFirst() {
+        if (upkeep.isEmpty()) {
+            return;
+        }
+        upkeep.removeIf(JobBatch::isOver);
+        JobBatch first = batches.element();
+        if (first != overtaken
+                && !first.isUpkeep()
+                && upkeep.poll() instanceof JobBatch step
+                && batches.removeLastOccurrence(step)) {
+            overtaken = first;
+            // A group takes the age of its first job for that of its oldest.
+            step.arrived(first.arrivalNanos());
+            batches.addFirst(step);
+        }
+    }
+
     int slot() {
         return slot;
     }
@@ -34,8 +78,18 @@ final class SlotLine {
         return holder;
     }
 
-    void holdBy(@Nullable Holder group) {
+    void holdBy(Holder group) {
         holder = group;
+    }
+
+    /** A step that has gone ahead and has not run goes back, or it would hide that the batch behind it is overdue. */
+    void release() {
+        holder = null;
+        if (overtaken != null && batches.peek() instanceof JobBatch step && step.isUpkeep() && !step.isOver()) {
+            batches.add(batches.remove());
+            upkeep.addFirst(step);
+            overtaken = null;
+        }
     }
 
     /** Drops the first batches that are over, and hands back those that are overdue. Returns whether jobs are left. */

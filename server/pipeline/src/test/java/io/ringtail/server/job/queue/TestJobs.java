@@ -25,8 +25,12 @@ final class TestJobs {
     private TestJobs() {}
 
     static JobBatch batch(int jobCount) {
+        return batch(jobCount, Origin.CLIENT, EXEC);
+    }
+
+    static JobBatch batch(int jobCount, Origin origin, Command command) {
         Caller caller = Caller.elsewhere("test", null, 0, 2);
-        List<Job> jobs = Stream.generate(() -> Job.of(Origin.CLIENT, caller, EXEC, Job.EXEC, null))
+        List<Job> jobs = Stream.generate(() -> Job.of(origin, caller, command, Job.EXEC, null))
                 .limit(jobCount)
                 .toList();
         return new JobBatch(0, new JobBatch.Client(null, null, new Acceptances(), null), jobs, _ -> {});

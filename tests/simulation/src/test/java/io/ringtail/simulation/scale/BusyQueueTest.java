@@ -1,0 +1,36 @@
+package io.ringtail.simulation.scale;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringtail.protocol.client.Reply;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The checkpoints of a busy tree follow each other at once. Else its chain gets overdue, and is read at a quorum. */
+final class BusyQueueTest {
+    private static final int CLIENTS_EACH = 17;
+    private static final int LENGTH = 30_000;
+    private static final int OPERATIONS = 60_000;
+    private static final List<String> PUSH = List.of("LPUSH", "jobs", "j".repeat(600));
+    private static final List<String> POP = List.of("RPOP", "jobs");
+
+    /** The deep pipelines keep more bytes waiting at the leader than make a checkpoint due. */
+    @ParameterizedTest
+    @ValueSource(ints = {8, 128})
+    void checkpointsKeepUpWithAQueue(int depth) {
+        List<List<String>> pipeline = IntStream.range(0, 2 * depth)
+                .mapToObj(i -> i % 2 == 0 ? PUSH : POP)
+                .toList();
+        try (GrownCluster cluster = new GrownCluster()) {
+            cluster.growTo(4);
+            Counts ignored = cluster.load(CLIENTS_EACH, LENGTH, 1, _ -> List.of(PUSH));
+
+            Counts counts = cluster.load(CLIENTS_EACH, OPERATIONS / depth, depth, _ -> pipeline);
+
+            assertThat(counts.fetches()).isZero();
+            assertThat(cluster.ask(0, "LLEN", "jobs")).isEqualTo(new Reply.Int(LENGTH));
+        }
+    }
+}
