@@ -64,7 +64,7 @@ public final class ChainHandle {
             own.end();
             kept.mark = chain.mark();
             kept.checkpoint = null;
-            kept.requested = null;
+            kept.wish = null;
         }
         if (chain.mark().isAfter(kept.mark)) {
             // Its unread pages may be freed.

@@ -59,6 +59,11 @@ public record ChainLimits(
         return chain.bytes() > OVERDUE_TIMES * dueBytesMax;
     }
 
+    /** Whether the chain is halfway to being overdue, so that the steps of its checkpoint have to hurry. */
+    boolean isLate(int chainBytes) {
+        return chainBytes > OVERDUE_TIMES / 2 * dueBytesMax;
+    }
+
     /** With twice the bytes of the changed leaves, a checkpoint adds half to what the deltas have cost. */
     boolean isDue(int chainBytes, ResidentTree tree) {
         long changedBytes = tree.changedBytes();

@@ -38,8 +38,10 @@ public final class KeptChain extends Resident {
 
     long usedNanos;
 
-    /** The last request for a checkpoint; null if there was none since the last checkpoint. */
-    OwnedChains.@Nullable Request requested;
+    /** The last wish for a checkpoint; null if there was none since the last checkpoint. */
+    WantedCheckpoints.@Nullable Wanted wish;
+
+    long wishNanos;
 
     KeptChain(Key key, ResidentTree tree, Link mark) {
         super(key);

@@ -19,14 +19,6 @@ final class OwnedChains {
     /** For so long after its last use, eviction waits for the checkpoint of a tree. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** @param markHlc see {@link WantedCheckpoints.Wanted} */
-    record Request(long markHlc, long nanos) {
-        /** A request that only frees pages does not stand for the checkpoint that is due next. */
-        boolean standsFor(long otherMarkHlc, long nowNanos) {
-            return Long.compareUnsigned(otherMarkHlc, markHlc) <= 0 && nowNanos - nanos < REPEAT_NANOS;
-        }
-    }
-
     private final ResidentHost host;
     private final ChainLimits limits;
     private final WantedCheckpoints wanted;
@@ -79,9 +71,12 @@ final class OwnedChains {
 
     private void want(KeptChain kept, long markHlc) {
         long nowNanos = host.nanos();
-        if (kept.requested == null || !kept.requested.standsFor(markHlc, nowNanos)) {
-            kept.requested = new Request(markHlc, nowNanos);
-            wanted.add(kept.key(key), markHlc);
+        boolean isLate = limits.isLate(kept.chainBytes);
+        // A wish that only frees pages does not include the checkpoint that is due next.
+        if (kept.wish == null || !kept.wish.includes(markHlc, isLate) || nowNanos - kept.wishNanos >= REPEAT_NANOS) {
+            kept.wish = WantedCheckpoints.Wanted.of(kept.key(key), markHlc, isLate);
+            kept.wishNanos = nowNanos;
+            wanted.add(kept.wish);
         }
     }
 

@@ -14,11 +14,28 @@ import org.jspecify.annotations.Nullable;
 public final class WantedCheckpoints {
     private static final int COUNT_MAX = 16_384;
 
-    /** @param markHlc of the chain that was too long. A checkpoint is wanted unless the mark is later by now */
-    public record Wanted(Key key, long markHlc) {
-        /** Of two wishes for one tree, returns the one that includes the other. That is this one if they are equal. */
-        public Wanted orLater(Wanted other) {
-            return Long.compareUnsigned(other.markHlc, markHlc) > 0 ? other : this;
+    /**
+     * @param markHlc of the chain that was too long. A checkpoint is wanted unless the mark is later by now
+     * @param isLate see {@link ChainLimits#isLate}
+     */
+    public record Wanted(Key key, long markHlc, boolean isLate) {
+        /** Of two wishes for one tree, returns the one that includes the other. */
+        public Wanted merge(Wanted other) {
+            return includes(other.markHlc, other.isLate) ? this : other;
+        }
+
+        boolean includes(long otherMarkHlc, boolean isOtherLate) {
+            return markHlc == otherMarkHlc ? isLate || !isOtherLate : Long.compareUnsigned(markHlc, otherMarkHlc) > 0;
+        }
+
+        /** Copies the key, which its caller reuses. */
+        static Wanted of(Key key, long markHlc, boolean isLate) {
+            return new Wanted(new Key().setEncoded(key.bytes(), 0, key.size()), markHlc, isLate);
+        }
+
+        /** Equal for all wishes of one tree. */
+        public ByteBuffer name() {
+            return ByteBuffer.wrap(key.bytes(), 0, key.size());
         }
     }
 
@@ -32,12 +49,15 @@ public final class WantedCheckpoints {
     }
 
     public void add(Key key, long markHlc) {
+        add(Wanted.of(key, markHlc, false));
+    }
+
+    public void add(Wanted wish) {
         boolean isFirst;
         synchronized (this) {
             isFirst = byKey.isEmpty();
             if (byKey.size() < COUNT_MAX) {
-                Key copy = new Key().setEncoded(key.bytes(), 0, key.size());
-                byKey.merge(ByteBuffer.wrap(copy.bytes(), 0, copy.size()), new Wanted(copy, markHlc), Wanted::orLater);
+                byKey.merge(wish.name(), wish, Wanted::merge);
             }
         }
         if (isFirst) {

@@ -53,17 +53,13 @@ public final class Checkpointer {
 
     private void beginMore() {
         while (running.size() < CONCURRENT && wanted.take() instanceof Wanted next) {
-            ByteBuffer name = nameOf(next);
+            ByteBuffer name = next.name();
             boolean isNew = !running.containsKey(name);
-            running.merge(name, next, Wanted::orLater);
+            running.merge(name, next, Wanted::merge);
             if (isNew) {
                 step(next);
             }
         }
-    }
-
-    private static ByteBuffer nameOf(Wanted tree) {
-        return ByteBuffer.wrap(tree.key().bytes(), 0, tree.key().size());
     }
 
     private void step(Wanted tree) {
@@ -72,18 +68,21 @@ public final class Checkpointer {
                 // Clients get the same error for this key. The tree's next use asks again.
                 LOG.debug("a checkpoint has failed: {}", new String(reply, StandardCharsets.UTF_8).strip());
                 turns.schedule(() -> end(tree), FAILED_REST_MILLIS);
-            } else if (reply[1] == '1') {
-                turns.schedule(() -> step(tree), REST_MILLIS);
-            } else {
+            } else if (reply[1] != '1') {
                 end(tree);
+            } else if (running.getOrDefault(tree.name(), tree).isLate()) {
+                // During a rest, clients can add more to the chain than the largest step writes.
+                step(tree);
+            } else {
+                turns.schedule(() -> step(tree), REST_MILLIS);
             }
         });
     }
 
     private void end(Wanted tree) {
-        if (running.remove(nameOf(tree)) instanceof Wanted latest && latest.markHlc() != tree.markHlc()) {
+        if (running.remove(tree.name()) instanceof Wanted latest && latest.markHlc() != tree.markHlc()) {
             // A busy tree is due again before its last step is answered. It queues behind the other trees.
-            wanted.add(latest.key(), latest.markHlc());
+            wanted.add(latest);
         }
         beginMore();
     }

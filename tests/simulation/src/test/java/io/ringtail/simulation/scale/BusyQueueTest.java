@@ -3,8 +3,11 @@ package io.ringtail.simulation.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.protocol.client.Reply;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +18,20 @@ final class BusyQueueTest {
     private static final int OPERATIONS = 60_000;
     private static final List<String> PUSH = List.of("LPUSH", "jobs", "j".repeat(600));
     private static final List<String> POP = List.of("RPOP", "jobs");
+
+    /** These clients push more in three milliseconds than one step of a checkpoint can write. */
+    @Test
+    void checkpointsKeepUpWithPushesOfManyElements() {
+        List<String> push = Stream.concat(PUSH.stream(), Collections.nCopies(31, PUSH.getLast()).stream())
+                .toList();
+        try (GrownCluster cluster = new GrownCluster()) {
+            cluster.growTo(5);
+
+            Counts counts = cluster.load(CLIENTS_EACH, 4000, 1, _ -> List.of(push));
+
+            assertThat(counts.fetches()).isZero();
+        }
+    }
 
     /** The deep pipelines keep more bytes waiting at the leader than make a checkpoint due. */
     @ParameterizedTest
