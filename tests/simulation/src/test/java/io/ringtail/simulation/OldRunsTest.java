@@ -36,6 +36,13 @@ final class OldRunsTest {
     }
 
     @Test
+    void aClusterComesToRestAfterAnEditHasFailedDuringABackup() {
+        SimulationResult result = new OldRuns().run(2191, SimulationOptions.DEFAULT.withNodes(4));
+
+        assertThat(result.isGood()).as(result::report).isTrue();
+    }
+
+    @Test
     void aSeedIsAHistory() {
         assertThat(new OldRuns().run(2, SimulationOptions.DEFAULT).traceHash())
                 .isEqualTo(new OldRuns().run(2, SimulationOptions.DEFAULT).traceHash());

@@ -351,7 +351,12 @@ final class Episodes {
             int resetsBefore = client.resetCount();
             KeyModel before = client.model();
             Edit edit = drawEdit();
-            apply(edit, edit.commands().size() > 1 && random.nextBoolean() ? edit.script(true) : edit.transaction());
+            boolean isScript = edit.commands().size() > 1 && random.nextBoolean();
+            apply(edit, isScript ? edit.script(true) : edit.transaction(), () -> {
+                // A cluster does not come to rest while the other client writes.
+                isWorking.set(false);
+                heal();
+            });
             if (client.resetCount() > resetsBefore || !client.model().equals(edit.result())) {
                 // The edit has met an expiry or has failed, so the states in between are not known.
                 break;
@@ -421,12 +426,12 @@ final class Episodes {
     }
 
     private void apply(Edit edit) {
-        apply(edit, random.nextInt(8) == 0 ? edit.script(random.nextInt(8) == 0) : edit.transaction());
+        apply(edit, random.nextInt(8) == 0 ? edit.script(random.nextInt(8) == 0) : edit.transaction(), this::heal);
     }
 
-    private void apply(Edit edit, List<String> requests) {
+    private void apply(Edit edit, List<String> requests, Runnable heal) {
         lives.before(client.model(), edit);
-        client.apply(drawNode(), edit, requests, this::heal);
+        client.apply(drawNode(), edit, requests, heal);
         if (random.nextInt(4) == 0) {
             client.compare(drawNode(), edit.keys());
         }

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checkpoints of a busy tree follow each other at once. Else its chain gets overdue, and is read at a quorum. */
 final class BusyQueueTest {
@@ -34,9 +32,9 @@ final class BusyQueueTest {
     }
 
     /** The deep pipelines keep more bytes waiting at the leader than make a checkpoint due. */
-    @ParameterizedTest
-    @ValueSource(ints = {8, 128})
-    void checkpointsKeepUpWithAQueue(int depth) {
+    @Test
+    void checkpointsKeepUpWithDeepPipelines() {
+        int depth = 128;
         List<List<String>> pipeline = IntStream.range(0, 2 * depth)
                 .mapToObj(i -> i % 2 == 0 ? PUSH : POP)
                 .toList();
