@@ -21,6 +21,11 @@ final class FaultPlan {
     private static final int FAULTS_PER_NODE_MAX = 4;
     private static final int WEIGHT_MAX = 4;
 
+    /** Faults that are aimed at a weakness, as those of {@link #drawAmbushes}. */
+    interface Ambushes {
+        List<Fault> draw(RandomGenerator random, int nodes, long fromNanos, long untilNanos, Set<Kind> allowed);
+    }
+
     private FaultPlan() {}
 
     /** Faults that begin and end between two times, in the order of their beginnings. */

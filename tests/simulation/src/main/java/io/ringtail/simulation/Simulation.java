@@ -185,13 +185,19 @@ public final class Simulation {
 
     /** Lives a shorter run than {@link #run}, with as many faults, that checks linearizability. */
     public static SimulationResult runStrict(long seed, SimulationOptions options, NodeFactory factory) {
+        return runStrict(seed, options, factory, FaultPlan::drawAmbushes);
+    }
+
+    /** @param aimed the faults of two runs in three */
+    static SimulationResult runStrict(
+            long seed, SimulationOptions options, NodeFactory factory, FaultPlan.Ambushes aimed) {
         RandomGenerator choices = new SplittableRandom(seed).split();
         boolean isSingle = choices.nextInt(SINGLE_NODE_ONE_IN) == 0 && options.nodes() == 0;
         SyncPolicy syncPolicy = choices.nextBoolean() ? SyncPolicy.ALWAYS : SyncPolicy.EVERYSEC;
         StrictWorkload.Kind workload = WorkloadChoice.of(seed, options.workloads(), choices);
         Simulation simulation = new Simulation(
                 seed, isSingle ? options.withNodes(1) : options, factory, syncPolicy, workload, seed % 3 != 0);
-        return simulation.run(() -> simulation.workStrictly(workload));
+        return simulation.run(() -> simulation.workStrictly(workload, aimed));
     }
 
     /** Mostly the feed begins before the faults. One that begins among them may lack the positions of some members. */
@@ -213,7 +219,7 @@ public final class Simulation {
         return Program.hasSmallLists(world.seed()) || (hasOneCopy ? lost > 0 || hasMoves : lost > 1);
     }
 
-    private void workStrictly(StrictWorkload.Kind kind) {
+    private void workStrictly(StrictWorkload.Kind kind, FaultPlan.Ambushes aimed) {
         long nanos = options.faultSeconds() * SECOND / 3;
         boolean ambushes = random.nextInt(3) != 0;
         Connections connections = new Connections(world, cluster);
@@ -232,7 +238,7 @@ public final class Simulation {
         runFor(SECOND / 2);
         long from = world.nowNanos();
         suffer(ambushes && nodes > 1
-                ? FaultPlan.drawAmbushes(random, nodes, from, from + nanos, kinds())
+                ? aimed.draw(random, nodes, from, from + nanos, kinds())
                 : FaultPlan.draw(random, nodes, from, from + nanos, kinds()));
         Pacing pacing = ofFeed == null ? new Pacing(world, cluster, connections) : ofFeed;
         StrictWorkload clients = switch (kind) {

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.simulation.node.RunningNodeFactory;
 import java.util.List;
 import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A replica that may have forgotten writes counts toward no majority until it has caught up. */
@@ -135,10 +138,34 @@ class AmnesiaTest {
         SimulationOptions options = SimulationOptions.DEFAULT
                 .withNodes(3)
                 .withClients(8)
-                .withFlaws(Set.of(Flaw.AMNESIA_IGNORED))
                 .withFaults(Set.of(Fault.Kind.POWER_LOSS, Fault.Kind.CRASH, Fault.Kind.CUT_ONE_WAY))
                 .withWorkloads(Set.of(StrictWorkload.Kind.FAMILIES));
-        SeedRange.assertFindsInStrictRun("Linearizability", 53, options);
+        SimulationOptions flawed = options.withFlaws(Set.of(Flaw.AMNESIA_IGNORED));
+
+        SimulationResult bad = SeedRange.finding("Linearizability", 53, seed -> runWithForgetting(seed, flawed));
+
+        SimulationResult good = runWithForgetting(bad.seed(), options);
+        assertThat(good.isGood()).as(good::report).isTrue();
+    }
+
+    private static SimulationResult runWithForgetting(long seed, SimulationOptions options) {
+        return Simulation.runStrict(seed, options, new RunningNodeFactory(), AmnesiaTest::drawForgetting);
+    }
+
+    /** One replica misses some writes, the second forgets them, and the third is down when those two return. */
+    private static List<Fault> drawForgetting(
+            RandomGenerator random, int nodes, long fromNanos, long untilNanos, Set<Fault.Kind> allowed) {
+        int missing = random.nextInt(nodes);
+        int forgetting = (missing + 1) % nodes;
+        int knowing = (missing + 2) % nodes;
+        long nanos = untilNanos - fromNanos;
+        long cutNanos = fromNanos + random.nextLong(nanos / 8, nanos / 2);
+        return Stream.of(
+                        new Fault(fromNanos, Fault.Kind.CRASH, missing, missing, cutNanos - fromNanos, 0),
+                        new Fault(cutNanos, Fault.Kind.POWER_LOSS, forgetting, forgetting, nanos / 100, 0),
+                        new Fault(cutNanos, Fault.Kind.CRASH, knowing, knowing, untilNanos - cutNanos, 0))
+                .filter(fault -> allowed.contains(fault.kind()))
+                .toList();
     }
 
     /** With two replicas no entry of all shards is committed without the one that has amnesia. */

@@ -24,13 +24,13 @@ class LeaderRulesTest {
     @ParameterizedTest
     @CsvSource({
         "NO_LEADERS, 9002",
-        "BLIND_WRITE_UNLED, 1",
-        "END_NOT_WRITTEN, 14",
+        "BLIND_WRITE_UNLED, 3",
+        "END_NOT_WRITTEN, 24",
         "MOMENT_UNCHECKED, 6",
-        "LEADER_READS_ALONE, 10",
-        "OLD_TERM_ACCEPTED, 63",
-        "STORED_BEFORE_COMMITTED, 48",
-        "UNKNOWN_WRITE_REPEATED, 31"
+        "LEADER_READS_ALONE, 12",
+        "OLD_TERM_ACCEPTED, 18",
+        "STORED_BEFORE_COMMITTED, 19",
+        "UNKNOWN_WRITE_REPEATED, 34"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {
         SimulationOptions options = SimulationOptions.DEFAULT.withNodes(3).withFlaws(Set.of(flaw))

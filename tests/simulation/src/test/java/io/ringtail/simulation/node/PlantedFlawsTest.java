@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class PlantedFlawsTest {
     @Test
     void aQuorumCountedOneShortIsFound() {
-        isFound("NothingStale", Flaw.QUORUM_ONE_SHORT, 1, Set.of(Kind.values()));
+        isFound("NothingStale", Flaw.QUORUM_ONE_SHORT, 3, Set.of(Kind.values()));
     }
 
     @Test

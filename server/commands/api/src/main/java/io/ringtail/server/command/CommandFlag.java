@@ -81,7 +81,7 @@ public enum CommandFlag {
     RUNS_QUEUE,
     /** Runs the command that its arguments are, and tells how that went. */
     TRACES,
-    /** Has to keep up with the writes of its key. If the node gives it itself, it overtakes them in the slot's queue. */
+    /** Has to keep up with the writes of its key. As the node's own job, it overtakes them in the slot's queue. */
     UPKEEP,
     /** Counts the replicas that have its client's writes, so those writes have to end first. */
     COUNTS_COPIES
