@@ -82,7 +82,7 @@ final class CountedSizes {
     private void countMix(GrownCluster cluster, String mix) throws IOException {
         SimulatedScale filled = new SimulatedScale(cluster, mix);
         for (ClientMode mode : load.modes()) {
-            for (int pipeline : load.pipelines()) {
+            for (int pipeline : filled.pipelinesOf(load.pipelines())) {
                 Counts each = filled.count(mode, load.clientsEach(), pipeline, MESSAGES_EACH_MIN);
                 report(mix + " on " + cluster.size() + " nodes, " + mode.title() + " by " + pipeline, each);
                 operations.row(

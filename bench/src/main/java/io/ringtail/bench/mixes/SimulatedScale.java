@@ -39,12 +39,13 @@ final class SimulatedScale {
         draws = new Draws(1, cluster::nowMillis);
         cluster.clear();
         for (Operation fill : mix.fills()) {
-            MixClient client = client(List.of(fill), FILL_PIPELINE, new Draws(0, cluster::nowMillis));
+            int pipeline = Math.min(FILL_PIPELINE, mix.pipelineMax());
+            MixClient client = client(List.of(fill), pipeline, new Draws(0, cluster::nowMillis));
             Counts ignored = cluster.load(
                     1,
-                    Math.ceilDiv(fill.count(), FILL_PIPELINE),
-                    FILL_PIPELINE,
-                    _ -> EncodedCommands.words(client.next(FILL_PIPELINE)));
+                    Math.ceilDiv(fill.count(), pipeline),
+                    pipeline,
+                    _ -> EncodedCommands.words(client.next(pipeline)));
         }
     }
 
