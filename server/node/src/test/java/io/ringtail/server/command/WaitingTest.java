@@ -183,8 +183,9 @@ class WaitingTest {
         try (RespSocket paused = new RespSocket(line.get(late).port())) {
             paused.ask("CLIENT PAUSE 60000 WRITE");
             pusher.ask("RPUSH {late}" + late + " gone");
-            pusher.ask("LPOP {late}" + late);
+            // No offer is made for a list that is empty again.
             awaitPlaces(1);
+            pusher.ask("LPOP {late}" + late);
             paused.ask("CLIENT UNPAUSE");
             awaitPlaces(2);
             pusher.ask("RPUSH {late}" + late + " job");
