@@ -127,8 +127,11 @@ public final class CriticalSection implements Patience {
         nowMillis = millis;
     }
 
-    /** The clock may have been read since the last turn, however long ago that was. */
-    public void beginTurn() {
+    /**
+     * Has the next command read the clock anew, unless the section is held. A command must not go by a time from before
+     * its arrival, and a turn that stalls takes in commands long after its begin.
+     */
+    public void renewTime() {
         nowMillis = isHeld ? nowMillis : frozenMillis;
     }
 

@@ -80,6 +80,24 @@ class TurnTest {
     }
 
     @Test
+    void aRequestThatArrivesLateInATurnSeesWhatHasExpiredMeanwhile() throws IOException {
+        server.data.hasOtherNodes = true;
+        try (RawClient first = new RawClient(server.port);
+                RawClient late = new RawClient(server.port)) {
+            late.ask("PING");
+            server.data.written = _ -> {
+                long expiredMillis = System.currentTimeMillis() + 20;
+                await().until(() -> System.currentTimeMillis() > expiredMillis);
+                send(late, "EXISTS lock\r\n");
+            };
+
+            assertThat(first.ask("SET", "lock", "1", "PX", "20")).isEqualTo("+OK");
+
+            assertThat(late.reply()).isEqualTo(":0");
+        }
+    }
+
+    @Test
     void shortAndLongRequestsOfOneTurnRunInTheOrderOfTheirArrival() throws IOException {
         try (RawClient first = new RawClient(server.port);
                 RawClient brief = new RawClient(server.port);

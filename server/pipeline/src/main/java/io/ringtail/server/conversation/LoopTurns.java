@@ -152,7 +152,7 @@ final class LoopTurns implements Turns, CurrentTurn {
     public void beginTurn() {
         if (!inTurn) {
             inTurn = true;
-            execution.section().beginTurn();
+            execution.section().renewTime();
             turnMillis = services.data().wallMillis();
             turnNanos = System.nanoTime();
             timer.begin(turnNanos);

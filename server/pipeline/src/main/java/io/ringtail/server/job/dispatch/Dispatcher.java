@@ -217,6 +217,7 @@ public final class Dispatcher implements JobExecutor {
 
     @Override
     public void startClock() {
+        execution.section().renewTime();
         call.startClock();
         startNanos = call.clockNanos();
         ahead.forget();
