@@ -110,7 +110,10 @@ class VectorFieldTest {
                 }
                 index.refresh();
                 assertThat(recall(index, count / 2)).isGreaterThan(0.95);
-                assertThat(rangeRecall(index)).isGreaterThan(0.95);
+                // The ranges are narrower than the first beam, wider than it, and too wide for the graph.
+                assertThat(rangeRecall(index, 20)).isGreaterThan(0.9);
+                assertThat(rangeRecall(index, 80)).isGreaterThan(0.9);
+                assertThat(rangeRecall(index, 1000)).isGreaterThan(0.96);
             }
         }
     }
@@ -191,18 +194,17 @@ class VectorFieldTest {
         return found / (10.0 * QUERIES);
     }
 
-    /** The ranges are narrower than the first beam, wider than it, and too wide for the graph. */
-    private double rangeRecall(TrialIndex index) throws IOException {
-        float[] query = index.randomVector(random);
-        List<Double> all = index.scan(query, id -> true);
-        int found = 0;
-        for (int size : new int[] {20, 80, 1000}) {
-            List<Double> matches =
-                    index.matching(query, index.field.within(query, all.get(size - 1), 0.01, Allowance.UNLIMITED));
-            assertThat(matches).hasSizeGreaterThan(size * 85 / 100).allMatch(d -> d <= all.get(size - 1));
+    /** A mean, because a single search of a graph may miss several of twenty vectors. */
+    private double rangeRecall(TrialIndex index, int size) throws IOException {
+        double found = 0;
+        for (int i = 0; i < QUERIES; i++) {
+            float[] query = index.randomVector(random);
+            double radius = index.scan(query, id -> true).get(size - 1);
+            List<Double> matches = index.matching(query, index.field.within(query, radius, 0.01, Allowance.UNLIMITED));
+            assertThat(matches).isNotEmpty().allMatch(d -> d <= radius);
             found += matches.size();
         }
-        return found / 1100.0;
+        return found / size / QUERIES;
     }
 
     private static Query both(Query first, Query second) {
