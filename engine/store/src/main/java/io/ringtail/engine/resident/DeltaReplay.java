@@ -171,6 +171,8 @@ public final class DeltaReplay implements AutoCloseable {
                     if (!apply(residents, kept, entry.getValue())) {
                         damaged.add(key);
                     }
+                } else if (lacksDeltas(header, entry.getValue())) {
+                    damaged.add(key);
                 }
             } catch (UncheckedIOException e) {
                 // A damaged table fails the commands on its keys, and does not stop a start.
@@ -190,6 +192,11 @@ public final class DeltaReplay implements AutoCloseable {
         }
         pending.clear();
         return damaged;
+    }
+
+    /** Whether a header without a sole root belongs to a live collection that the deltas have changed later. */
+    private static boolean lacksDeltas(Record header, Pending of) {
+        return header.isCollection() && header.isLive(0) && of.chunks.getLast().lastHlc > header.maxHlc();
     }
 
     private List<Map.Entry<ByteBuffer, Pending>> largestLast() {

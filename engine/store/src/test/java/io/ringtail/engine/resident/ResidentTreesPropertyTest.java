@@ -6,6 +6,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.StoreListener;
 import io.ringtail.engine.StoreOptions;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.StoreSources;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
@@ -27,10 +28,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Random changes of resident trees against sorted maps, with rollbacks, changes of their records, write-backs in steps,
- * evictions, flushes and power cuts in between. {@code -Dringtail.rounds=N} multiplies the steps.
+ * evictions, flushes and power cuts in between. {@code -Dringtail.rounds=N} multiplies the steps. The seed also
+ * decides the store's clocks and its random numbers.
  */
 class ResidentTreesPropertyTest {
     private static final int TREES = 4;
+    private static final long START_MILLIS = 1_800_000_000_000L;
 
     /** What a tree should have. */
     private static final class Model {
@@ -64,6 +67,7 @@ class ResidentTreesPropertyTest {
 
     private final long seed = Long.getLong("ringtail.seed", System.nanoTime());
     private final Random random = new Random(seed);
+    private final Random storeRandom = new Random(random.nextLong());
     private final SimulatedFileSystem files = new SimulatedFileSystem();
     private final List<String> failures = new ArrayList<>();
 
@@ -72,7 +76,8 @@ class ResidentTreesPropertyTest {
 
     private List<Model> models =
             IntStream.range(0, TREES).mapToObj(_ -> new Model()).toList();
-    private long hlc = System.currentTimeMillis() << 16;
+    private long hlc = START_MILLIS << 16;
+    private long nowNanos;
     private long budgetBytes;
     private int valueSizeMax;
     private int inPlaceCount;
@@ -103,6 +108,7 @@ class ResidentTreesPropertyTest {
         StoreOptions options = StoreOptions.of(Path.of("/store"))
                 .withFileSystem(files)
                 .withoutThreads()
+                .withSources(new StoreSources(this::wallMillis, this::nanos, storeRandom::nextLong))
                 .withSizes(256 << 10, budgetBytes / 2, 1 << 20, 32 << 10);
         store = Store.openToServe(options, new StoreListener() {
             @Override
@@ -115,6 +121,16 @@ class ResidentTreesPropertyTest {
                 store.residents(), (key, into, mayWait) -> TreeRecords.read(data, key, into, mayWait), PATIENT);
         history.clear();
         history.add(models);
+    }
+
+    /** Advances at each reading. Now and then it stalls, as on a busy machine. */
+    private long nanos() {
+        nowNanos += storeRandom.nextLong(storeRandom.nextInt(500) == 0 ? 500_000_000 : 100_000);
+        return nowNanos;
+    }
+
+    private long wallMillis() {
+        return START_MILLIS + nowNanos / 1_000_000;
     }
 
     private void close() throws IOException {
