@@ -70,7 +70,6 @@ final class StoreDirectory implements Closeable {
     private volatile boolean isAllSynced;
 
     private volatile boolean mayHaveForgotten;
-    private volatile boolean isRecordsFromVoid;
     private volatile int dataVersion;
     private volatile @Nullable IOException beginFailure;
 
@@ -177,10 +176,10 @@ final class StoreDirectory implements Closeable {
     }
 
     private ManifestState ofThisRun(ManifestState state) {
+        // A repair may have cut the log, and then this run gives the same positions to other records.
         long recordsFrom = state.attributes().getOrDefault(ATTRIBUTE_RECORDS_FROM, 0L);
-        boolean isVoid = isRecordsFromVoid && recordsFrom == recordsFromAtStart;
         return state.withDataVersion(dataVersion)
-                .withAttribute(ATTRIBUTE_RECORDS_FROM, isVoid ? 0 : recordsFrom)
+                .withAttribute(ATTRIBUTE_RECORDS_FROM, recordsFrom == recordsFromAtStart ? 0 : recordsFrom)
                 .withAttribute(ATTRIBUTE_INCARNATION, incarnation)
                 .withAttribute(ATTRIBUTE_CLEAN, 0)
                 .withAttribute(ATTRIBUTE_PLACE, place)
@@ -204,16 +203,6 @@ final class StoreDirectory implements Closeable {
     /** Blocks on the disk. If the manifest cannot be written, {@link #beginFailure} says so until it has been. */
     synchronized void dataVersion(int version) {
         dataVersion = version;
-        tryInstallThisRun();
-    }
-
-    /** Has later replays take all records of the log. Blocks on the disk, and fails as {@link #dataVersion(int)}. */
-    synchronized void voidRecordsFrom() {
-        isRecordsFromVoid = true;
-        tryInstallThisRun();
-    }
-
-    private void tryInstallThisRun() {
         try {
             manifest.install(ofThisRun(manifest.state()));
         } catch (IOException e) {
@@ -309,17 +298,12 @@ final class StoreDirectory implements Closeable {
     }
 
     /**
-     * The position from which a replay takes records never moves back. An earlier record may be a tombstone that a
-     * table has purged. A collection that was created after the purge does not supersede that tombstone. A replay would
-     * merge the two into a header with siblings, and the deltas of the collection would not fit that header.
-     *
      * @param start of the next replay
      * @param recordsFrom later than that if the log in between is kept only for the deltas of trees
      */
     static ManifestState withReplay(ManifestState state, LogPosition start, LogPosition recordsFrom) {
-        long from = Math.max(recordsFrom.toLong(), state.attributes().getOrDefault(ATTRIBUTE_RECORDS_FROM, 0L));
         return state.withLogPosition(start.segmentId(), start.offset())
-                .withAttribute(ATTRIBUTE_RECORDS_FROM, from > start.toLong() ? from : 0);
+                .withAttribute(ATTRIBUTE_RECORDS_FROM, start.equals(recordsFrom) ? 0 : recordsFrom.toLong());
     }
 
     /**

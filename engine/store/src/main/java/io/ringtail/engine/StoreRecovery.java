@@ -80,11 +80,6 @@ final class StoreRecovery {
             }
 
             @Override
-            public void recordsFromIsVoid() {
-                directory.voidRecordsFrom();
-            }
-
-            @Override
             public void progress(long readBytes, long totalBytes) {
                 progress.reached(ReplayPhase.LOG, readBytes, totalBytes);
             }

@@ -71,10 +71,10 @@ public final class CommitLog implements Closeable {
     /** Written under the append lock, and read anywhere. */
     private volatile boolean closed;
 
-    private CommitLog(LogContext log, RecoveredLog found, long lastRestart, Lock frameLock) {
+    private CommitLog(LogContext log, RecoveredLog found, LogPosition replayFrom, Lock frameLock) {
         this.frameLock = frameLock;
         listener = log.listener();
-        this.lastRestart = lastRestart;
+        lastRestart = replayFrom.toLong();
         segments = new Segments(log, found);
         syncer = new LogSyncer(log.options(), segments, this::append);
     }
@@ -97,10 +97,7 @@ public final class CommitLog implements Closeable {
             CommitLogListener listener)
             throws IOException {
         LogContext context = new LogContext(fileSystem, directory, options, listener);
-        RecoveredLog found = Recovery.run(context, replayFrom, target);
-        // No restart entry of this run may name a position that the next replay looks for.
-        long lastRestart = found.end == target.recordsFrom() ? found.end : replayFrom.toLong();
-        CommitLog log = new CommitLog(context, found, lastRestart, frameLock);
+        CommitLog log = new CommitLog(context, Recovery.run(context, replayFrom, target), replayFrom, frameLock);
         log.segments.prepareSegment();
         log.syncer.start();
         return log;

@@ -22,12 +22,6 @@ public interface CommitLogReplay {
     /** The records from here on may be held nowhere else. A start tells this at least once. */
     default void recordsBegin() {}
 
-    /**
-     * Later replays must not rely on {@link #recordsFrom}. A repair may have removed records behind that position, or
-     * the log ends before it and will give the same positions to other records. Told before the log takes writes.
-     */
-    default void recordsFromIsVoid() {}
-
     /** A start has read so much of its log. */
     default void progress(long readBytes, long totalBytes) {}
 

@@ -74,11 +74,6 @@ final class Recovery {
             recovery.tidy();
             new MisnamedSegments(log, recovery.target, recovery.found).bringBack(recovery.misnamed);
         }
-        long recordsFrom = target.recordsFrom();
-        boolean isChanged = recovery.isRepaired || !recovery.misnamed.isEmpty();
-        if (recordsFrom != 0 && (isChanged || recovery.found.end < recordsFrom)) {
-            target.recordsFromIsVoid();
-        }
         if (recovery.baselessCount > 0) {
             log.listener().basesMissing(recovery.baselessCount);
         }

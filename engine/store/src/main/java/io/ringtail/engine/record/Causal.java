@@ -1113,6 +1113,18 @@ public final class Causal {
         ActorPruning.dropSummarized(this);
     }
 
+    /** Takes away the values and tombstones that are older than a time. Their dots stay known. */
+    void dropOthersThanBeginningsBefore(long hlc) {
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            if (siblings[i].collection || Long.compareUnsigned(siblings[i].hlc, hlc) >= 0) {
+                keep(kept++, i);
+            }
+        }
+        truncate(kept);
+        ActorPruning.dropSummarized(this);
+    }
+
     /** Turns every sibling into a tombstone of its dot; when it ended stays. */
     void bury() {
         for (int i = 0; i < count; i++) {

@@ -29,6 +29,23 @@ public final class TreeHeader {
                 && header.latestChange(ANY_TIME) >= 0;
     }
 
+    /** Whether a record is the header of a collection whose latest change is not void, and is older than a time. */
+    public static boolean isBehind(Record record, long hlc) {
+        return record.isCollection()
+                && record.causal().latestChange(ANY_TIME) >= 0
+                && Long.compareUnsigned(rootHlc(record), hlc) < 0;
+    }
+
+    /**
+     * Removes the values and tombstones that are older than the root of a header that {@link #isBehind}. The header
+     * still knows their versions, so no merge brings them back.
+     */
+    public static void dropOlderSiblings(Record record) {
+        long rootHlc = rootHlc(record);
+        record.causalState().dropOthersThanBeginningsBefore(rootHlc);
+        record.settle();
+    }
+
     /** The time of the sole root. */
     public static long rootHlc(Record record) {
         return record.causal().context.members.hlc(record.causal().latestChange(ANY_TIME));

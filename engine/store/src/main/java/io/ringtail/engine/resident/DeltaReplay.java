@@ -165,13 +165,18 @@ public final class DeltaReplay implements AutoCloseable {
             KeptTree kept = null;
             residents.lock();
             try {
-                if (residents.host.tryRead(key, header, true) && TreeHeader.hasSoleRoot(header)) {
+                long lastHlc = entry.getValue().chunks.getLast().lastHlc;
+                boolean isBehind = residents.host.tryRead(key, header, true) && TreeHeader.isBehind(header, lastHlc);
+                if (isBehind && !TreeHeader.hasSoleRoot(header)) {
+                    dropEarlierLife(residents.host, key, header);
+                }
+                if (TreeHeader.hasSoleRoot(header)) {
                     kept = new KeptTree(key, header, residents.memory);
                     residents.add(kept);
                     if (!apply(residents, kept, entry.getValue())) {
                         damaged.add(key);
                     }
-                } else if (lacksDeltas(header, entry.getValue())) {
+                } else if (isBehind) {
                     damaged.add(key);
                 }
             } catch (UncheckedIOException e) {
@@ -194,9 +199,18 @@ public final class DeltaReplay implements AutoCloseable {
         return damaged;
     }
 
-    /** Whether a header without a sole root belongs to a live collection that the deltas have changed later. */
-    private static boolean lacksDeltas(Record header, Pending of) {
-        return header.isCollection() && header.isLive(0) && of.chunks.getLast().lastHlc > header.maxHlc();
+    /**
+     * Removes what the replay has brought back of the key's earlier life. The store had purged a tombstone or an
+     * expired value before the tree began, so the tree's header does not supersede that record. A replay may meet the
+     * record again, in the log or in a table of a backup, and merges it in as a sibling. Only a header with a sole root
+     * takes deltas. So a delta that is later than the root proves that the store no longer had the sibling.
+     */
+    private static void dropEarlierLife(ResidentHost host, Key key, Record header) {
+        TreeHeader.dropOlderSiblings(header);
+        if (TreeHeader.hasSoleRoot(header)) {
+            // The tree's write-back reads the header again.
+            host.writeBack(key, header);
+        }
     }
 
     private List<Map.Entry<ByteBuffer, Pending>> largestLast() {

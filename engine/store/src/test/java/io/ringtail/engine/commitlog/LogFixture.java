@@ -26,7 +26,6 @@ final class LogFixture {
     final List<Integer> replayed = new ArrayList<>();
     long nowNanos = 1;
     long recordsFrom;
-    boolean isRecordsFromVoid;
     /** How many entries came before the replay said that records are needed. */
     int coveredCount = -1;
     private final ReentrantLock writeLock = new ReentrantLock();
@@ -91,11 +90,6 @@ final class LogFixture {
         @Override
         public long recordsFrom() {
             return recordsFrom;
-        }
-
-        @Override
-        public void recordsFromIsVoid() {
-            isRecordsFromVoid = true;
         }
 
         @Override

@@ -39,14 +39,6 @@ class StaleCopyTest {
         fixture.open().close();
         assertThat(fixture.replayed).containsExactly(1, 2, 3);
         assertThat(fixture.coveredCount).isEqualTo(2);
-        assertThat(fixture.isRecordsFromVoid).isFalse();
-    }
-
-    @Test
-    void aPositionBehindTheEndOfTheLogIsVoid() throws IOException {
-        fixture.recordsFrom = restart.toLong() + (1 << 20);
-        fixture.open().close();
-        assertThat(fixture.isRecordsFromVoid).isTrue();
     }
 
     @Test
@@ -57,6 +49,5 @@ class StaleCopyTest {
                 .close();
         fixture.open().close();
         assertThat(fixture.coveredCount).isZero();
-        assertThat(fixture.isRecordsFromVoid).isTrue();
     }
 }
