@@ -833,6 +833,18 @@ public final class Causal {
         return hash;
     }
 
+    /** Equal for two headers that hold the same elements beside those that have records of their own. */
+    public long heldHash() {
+        long hash = 0;
+        for (int i = 0; i < elements.size(); i++) {
+            Element element = elements.get(i);
+            if (element.kind != Element.OUTSIDE) {
+                hash = mix(mix(mix(mix(hash, element.hlc), element.actor), element.position), element.kind);
+            }
+        }
+        return hash;
+    }
+
     private static long mix(long hash, long value) {
         long mixed = (hash ^ value) * 0x9E3779B97F4A7C15L;
         return mixed ^ mixed >>> 29;

@@ -1,5 +1,6 @@
 package io.ringtail.engine.resident;
 
+import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -12,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +35,12 @@ final class ElementPacker {
     private static final long UNFIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Expired elements are packed too. Each reader leaves them out by its own clock. */
-    private static final long ANY_TIME = 0;
+    static final long ANY_TIME = 0;
 
     /** Elements while they are packed. */
     private static final class Packing {
         final EntryBytes bytes = new EntryBytes();
+        final HeldElements held = new HeldElements();
         int count;
         long digest;
         boolean hasVersions;
@@ -53,8 +56,16 @@ final class ElementPacker {
                     0);
         }
 
-        /** Adds an element if the header shows it. Returns false if the collection cannot be packed. */
-        boolean add(Record header, Key member, Record element) {
+        /**
+         * Adds an element if the header shows it. Returns false if the collection cannot be packed.
+         *
+         * @param stored the element's record; empty if it has none
+         */
+        boolean add(Record header, Key member, Record stored) {
+            Record element = stored.isPart() ? null : held.withHeld(header, member, stored);
+            if (element == null) {
+                return false;
+            }
             if (element.isEmpty() || !header.hasMember(element, ANY_TIME)) {
                 return true;
             }
@@ -71,6 +82,21 @@ final class ElementPacker {
             firstEndMillis =
                     element.expireAtMillis() == 0 ? firstEndMillis : Math.min(firstEndMillis, element.expireAtMillis());
             return bytes.size() <= BYTES_MAX;
+        }
+
+        /**
+         * Takes the keys of held elements from a queue, and adds those that have no record.
+         *
+         * @param next the key of the next record; null if there is none
+         */
+        boolean addHeld(Record header, Queue<Key> keys, @Nullable Key next) {
+            while (!keys.isEmpty() && (next == null || HeldElements.compare(keys.element(), next) <= 0)) {
+                Key member = keys.remove();
+                if ((next == null || !member.isSame(next)) && !add(header, member, new Record())) {
+                    return false;
+                }
+            }
+            return true;
         }
     }
 
@@ -96,13 +122,14 @@ final class ElementPacker {
     @Nullable
     KeptElements find(Key key, Record header, long nowMillis) {
         long outside = held.of(header, ANY_TIME).outside();
-        if (outside > COUNT_MAX || held.next()) {
+        if (outside > COUNT_MAX
+                || (CollectionType.of(header.causal().type()) instanceof CollectionType type && type.isTree())) {
             return null;
         }
         Resident found = residents.find(key);
         if (found instanceof KeptElements kept
                 && kept.hasVersions == residents.all.hasPeers()
-                && kept.visibility == header.causal().visibilityHash()) {
+                && kept.isMadeFor(header)) {
             kept.isUsed = true;
             if (kept.state == State.PACKED && (kept.changed == null || refresh(kept, key, header))) {
                 if (Witnesses.ARE_ON) {
@@ -261,15 +288,18 @@ final class ElementPacker {
         packing.hasVersions = kept.hasVersions;
         Record header = new Record();
         try (RecordCursor all = host.scanMembers(key, kept.type, header)) {
-            if (!header.isCollection() || header.causal().visibilityHash() != kept.visibility) {
+            if (!header.isCollection() || !kept.isMadeFor(header)) {
                 return null;
             }
+            Queue<Key> inHeader = packing.held.keys(key, header);
             for (int met = 0; all.next() && MemberKeys.isMember(all.key(), key, kept.type); met++) {
-                if (met == RECORDS_MAX || all.record().isPart() || !packing.add(header, all.key(), all.record())) {
+                if (met == RECORDS_MAX
+                        || !packing.addHeld(header, inHeader, all.key())
+                        || !packing.add(header, all.key(), all.record())) {
                     return null;
                 }
             }
-            return packing;
+            return packing.addHeld(header, inHeader, null) ? packing : null;
         } catch (UncheckedIOException e) {
             // The command that scans the records meets the same, and reports it.
             return null;

@@ -28,10 +28,9 @@ final class KeptElements extends Resident {
 
     final int type;
 
-    /**
-     * The {@linkplain io.ringtail.engine.record.Causal#visibilityHash visibility} of the header that it was made for.
-     */
-    final long visibility;
+    // Of the header that it was made for.
+    private final long visibilityHash;
+    private final long heldHash;
 
     /** Whether it has the versions of its elements, and their {@link #digest}. */
     final boolean hasVersions;
@@ -57,17 +56,24 @@ final class KeptElements extends Resident {
         super(key);
         this.residents = residents;
         type = header.causal().type();
-        visibility = header.causal().visibilityHash();
+        visibilityHash = header.causal().visibilityHash();
+        heldHash = header.causal().heldHash();
         headerHlc = header.maxHlc();
         generation = residents.generation();
         hasVersions = residents.all.hasPeers();
+    }
+
+    /** Whether a header shows the same records as the one that this was made for, and holds the same elements. */
+    boolean isMadeFor(Record header) {
+        return header.causal().visibilityHash() == visibilityHash
+                && header.causal().heldHash() == heldHash;
     }
 
     @Override
     boolean follow(Key key, Record written) {
         if (!key.hasSubkey()) {
             return Long.compareUnsigned(written.maxHlc(), headerHlc) <= 0
-                    || (written.isCollection() && written.causal().visibilityHash() == visibility);
+                    || (written.isCollection() && isMadeFor(written));
         }
         if (state == State.UNFIT || !MemberKeys.isMember(key, key, type)) {
             return true;
