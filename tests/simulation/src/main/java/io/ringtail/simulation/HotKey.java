@@ -58,8 +58,7 @@ final class HotKey {
     }
 
     Command next() {
-        // One member is much hotter than the others.
-        String member = members.get(random.nextBoolean() ? 0 : random.nextInt(members.size()));
+        String member = drawMember();
         Growth growth = growth(member);
         String failing = "SREM " + name + " member";
         return switch (random.nextInt(24)) {
@@ -74,6 +73,25 @@ final class HotKey {
             }
             default -> write(member, growth.request, List.of(growth));
         };
+    }
+
+    /** A transaction that reads or increments a counter of another slot, and then makes this key grow. */
+    Command after(HotKey counter) {
+        String member = drawMember();
+        Growth growth = growth(member);
+        int added = random.nextInt(2);
+        String lines = Requests.transaction((added == 0 ? "GET " : "INCR ") + counter.name, growth.request);
+        return new Command(lines, write(member, lines, List.of(growth)).then().andThen(result -> {
+            if (result.isAnswered() || added > 0) {
+                long length = result.isAnswered() ? count(result.words().getFirst()) : SequenceOrder.UNTOLD;
+                counter.note(WHOLE, lines, result, added, new Told(length, List.of()));
+            }
+        }));
+    }
+
+    /** One member is much hotter than the others. */
+    private String drawMember() {
+        return members.get(random.nextBoolean() ? 0 : random.nextInt(members.size()));
     }
 
     private Growth growth(String member) {

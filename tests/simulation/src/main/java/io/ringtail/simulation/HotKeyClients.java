@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Clients that send deep pipelines to one or two {@linkplain HotKey hot keys}, at all nodes. They also add to a counter
- * by {@code WATCH}, {@code GET} and {@code SET}.
+ * by {@code WATCH}, {@code GET} and {@code SET}. In every second run, transactions also use counters of other slots,
+ * which have writers of their own.
  *
  * <p>Plain {@code SET}s do not order themselves. So a pipeline sends them to a private key in the slot of a hot key,
  * mixed with increments and reads. That history ends before its first write of unknown outcome.
@@ -24,12 +25,14 @@ import java.util.stream.Stream;
 final class HotKeyClients implements StrictWorkload {
     private static final long PATIENCE_MILLIS = 400;
     private static final int SWAP_ATTEMPTS_MAX = 6;
+    private static final int SIDE_COUNTERS = 8;
 
     private final SimulatedWorld world;
     private final Connections connections;
     private final Pacing pacing;
     private final RandomGenerator random;
     private final List<HotKey> keys = new ArrayList<>();
+    private final List<HotKey> sideCounters = new ArrayList<>();
     private final List<Family> privateKeys = new ArrayList<>();
 
     /** Of four pieces of work on a counter, how many use {@code WATCH}. */
@@ -51,6 +54,9 @@ final class HotKeyClients implements StrictWorkload {
             String name = "{hot" + random.nextInt(3) + "}" + type.name().toLowerCase(Locale.ROOT) + i;
             keys.add(new HotKey(name, type, connections, random));
         }
+        for (int i = random.nextBoolean() ? SIDE_COUNTERS : 0; i > 0; i--) {
+            sideCounters.add(new HotKey("side" + i, HotKey.Type.COUNTER, connections, random));
+        }
     }
 
     @Override
@@ -71,6 +77,11 @@ final class HotKeyClients implements StrictWorkload {
 
     private List<Command> nextPipeline(Connection connection, HotKey first) {
         int depth = pacing.drawDepth();
+        if (!sideCounters.isEmpty() && random.nextBoolean()) {
+            return Stream.generate(() -> nextWithSideCounter(first))
+                    .limit(depth)
+                    .toList();
+        }
         if (random.nextInt(4) != 0) {
             return Stream.generate(() -> (random.nextInt(4) == 0 ? drawKey() : first).next())
                     .limit(depth)
@@ -90,6 +101,15 @@ final class HotKeyClients implements StrictWorkload {
                                     isInDoubt));
         }
         return pipeline;
+    }
+
+    private Command nextWithSideCounter(HotKey key) {
+        HotKey counter = sideCounters.get(random.nextInt(sideCounters.size()));
+        return random.nextInt(8) == 0 ? counter.next() : key.after(counter);
+    }
+
+    private List<HotKey> allKeys() {
+        return Stream.concat(keys.stream(), sideCounters.stream()).toList();
     }
 
     /** From the first unknown outcome on, commands count as refused, which takes them out of their history. */
@@ -131,8 +151,8 @@ final class HotKeyClients implements StrictWorkload {
 
     @Override
     public void stop() {
-        unread = keys.size();
-        connections.whenIdle(() -> keys.forEach(this::useLast));
+        unread = allKeys().size();
+        connections.whenIdle(() -> allKeys().forEach(this::useLast));
     }
 
     /** With no rival left, a compare-and-set has to succeed. */
@@ -160,7 +180,7 @@ final class HotKeyClients implements StrictWorkload {
     public List<Violation> check() {
         List<Violation> violations = new ArrayList<>();
         if (isDone()) {
-            keys.forEach(key -> violations.addAll(key.check()));
+            allKeys().forEach(key -> violations.addAll(key.check()));
             privateKeys.forEach(family -> violations.addAll(family.check()));
         }
         return violations;

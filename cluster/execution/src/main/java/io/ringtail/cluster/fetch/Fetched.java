@@ -66,7 +66,7 @@ public final class Fetched {
         wanted = part;
     }
 
-    ValuePart wanted() {
+    public ValuePart wanted() {
         return wanted;
     }
 
@@ -212,6 +212,28 @@ public final class Fetched {
         entry.await(key);
         isVerified = false;
         return entry;
+    }
+
+    /** Adds the keys of a later job, which are not asked for yet. */
+    public void addAhead(List<Key> keys) {
+        for (Key key : keys) {
+            if (find(key) == null) {
+                add(key).fetchedAhead();
+            }
+        }
+    }
+
+    /** Forgets the keys of later jobs that could not be read, so that the present job does not fail for them. */
+    public void dropUnreadAhead() {
+        for (int i = count - 1; i >= 0; i--) {
+            FetchedRecord entry = entries[i];
+            if (entry.isAhead() && !entry.hasRecord()) {
+                System.arraycopy(entries, i + 1, entries, i, count - i - 1);
+                entries[--count] = entry;
+                asked -= i < asked ? 1 : 0;
+                index = null;
+            }
+        }
     }
 
     public @Nullable FetchedRecord find(Key key) {

@@ -26,6 +26,7 @@ public final class JobFindings {
     private static final int LEADER_RETRY_MILLIS = 5;
 
     private static final int MISSED_UNTIL_LOCKED = 2;
+    private static final int NOT_CHOSEN = -1;
 
     public enum Finding {
         /** Only a replica may run the job, under its slot's lock. */
@@ -64,6 +65,7 @@ public final class JobFindings {
     /** One bit for each {@link Finding}, by its ordinal. */
     private int found;
 
+    private int queueKeyIndex = NOT_CHOSEN;
     private int missedPages;
     private int fetchedPages;
     private int retries;
@@ -81,6 +83,7 @@ public final class JobFindings {
     public void clear() {
         found = 0;
         isolation = Isolation.UNLOCKED;
+        queueKeyIndex = NOT_CHOSEN;
         missedPages = 0;
         fetchedPages = 0;
         retries = 0;
@@ -118,6 +121,19 @@ public final class JobFindings {
     /** Whether writers keep changing what the job reads, so that it has to keep them out. */
     public boolean isOvertaken() {
         return isolation != Isolation.UNLOCKED || missedPages >= MISSED_UNTIL_LOCKED;
+    }
+
+    public boolean hasQueueKey() {
+        return queueKeyIndex != NOT_CHOSEN;
+    }
+
+    /** Among the keys of a job of several slots, the one in whose queue it runs. */
+    public int queueKeyIndex() {
+        return queueKeyIndex;
+    }
+
+    public void chooseQueueKey(int index) {
+        queueKeyIndex = index;
     }
 
     /** How often a page was not there that its root refers to. */

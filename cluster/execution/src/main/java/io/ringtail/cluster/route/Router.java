@@ -25,8 +25,8 @@ import java.util.Set;
  * Chooses the {@link Route} of a job. Pure.
  *
  * <p>A job is led if one of its keys is strict. With one lock it goes to the leader. With several it borrows them, at a
- * replica of its first key. A job that is not led goes to the primary of its slot, or runs in parts. A strict read
- * of one slot goes to a replica if this node is none.
+ * replica of its <i>queue key</i>. A job that is not led goes to the primary of its slot, or runs in parts. A strict
+ * read of one slot goes to a replica if this node is none.
  */
 public final class Router {
 
@@ -34,11 +34,13 @@ public final class Router {
 
     private Router() {}
 
-    public static Route route(List<Key> keys, Set<Trait> traits, Places places) {
+    public static Route route(List<Key> keys, int queueKeyIndex, Set<Trait> traits, Places places) {
         if (!traits.contains(EXCLUDES_WRITERS)) {
             return routeRead(keys, traits, places);
         }
-        return isLed(keys, traits, places) ? routeLed(keys, traits, places) : routeUnled(keys, traits, places);
+        return isLed(keys, traits, places)
+                ? routeLed(keys, queueKeyIndex, traits, places)
+                : routeUnled(keys, traits, places);
     }
 
     private static Route routeRead(List<Key> keys, Set<Trait> traits, Places places) {
@@ -67,21 +69,21 @@ public final class Router {
         return traits.contains(CLEARS) && places.isClearingLed();
     }
 
-    private static Route routeLed(List<Key> keys, Set<Trait> traits, Places places) {
+    private static Route routeLed(List<Key> keys, int queueKeyIndex, Set<Trait> traits, Places places) {
         if (traits.contains(CLEARS) || traits.contains(STAYS)) {
             return new Route.UnderLocks(true);
         }
-        Key first = keys.getFirst();
+        Key key = keys.get(queueKeyIndex);
         if (!haveOneLock(keys, places)) {
             if (traits.contains(QUEUED)) {
                 return new Route.UnderLocks(true);
             }
-            if (!traits.contains(CONTENDED) && places.isReplicaOf(first)) {
-                return new Route.AtOwner(Places.SELF, 0, first.slot(), true);
+            if (!traits.contains(CONTENDED) && places.isReplicaOf(key)) {
+                return new Route.AtOwner(Places.SELF, queueKeyIndex, key.slot(), true);
             }
         }
-        long leader = places.leader(first);
-        return leader == Places.NOBODY ? Route.NO_LEADER : new Route.AtOwner(leader, 0, first.slot(), true);
+        long leader = places.leader(key);
+        return leader == Places.NOBODY ? Route.NO_LEADER : new Route.AtOwner(leader, queueKeyIndex, key.slot(), true);
     }
 
     private static Route routeUnled(List<Key> keys, Set<Trait> traits, Places places) {

@@ -18,6 +18,7 @@ import io.ringtail.cluster.view.KeyGuard;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.ValuePart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -53,9 +54,24 @@ public final class BorrowedLocks implements KeyGuard {
         this.local = peers.local();
     }
 
-    /** {@link Fetcher#fetch} under the locks of all keys. There is always something to wait for. */
-    public void fetch(ClientState client, Key[] keys, int count, Runnable resume) {
-        lock(client, Arrays.asList(keys).subList(0, count), true, fetcher.fetchLater(client, keys, count, resume));
+    /**
+     * {@link Fetcher#fetch} under the locks of all keys. There is always something to wait for.
+     *
+     * @param ahead the keys of each job that may follow a led command in its group
+     */
+    public void fetch(ClientState client, Key[] keys, int count, List<List<Key>> ahead, Runnable resume) {
+        List<Key> own = Arrays.asList(keys).subList(0, count);
+        // Records for followers have to be whole.
+        if (ahead.isEmpty() || client.fetched.wanted() != ValuePart.ALL) {
+            lock(client, own, true, fetcher.fetchLater(client, keys, count, resume));
+            return;
+        }
+        FollowerLoan loan = new FollowerLoan(peers, owners, client, own, ahead);
+        Runnable read = fetcher.fetchLater(client, keys, count, () -> {
+            client.fetched.dropUnreadAhead();
+            resume.run();
+        });
+        lock(client, own, true, () -> loan.borrow(read));
     }
 
     private LockGrant.Request request(boolean isLed, Key key) {

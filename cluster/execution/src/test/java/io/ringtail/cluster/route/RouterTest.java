@@ -68,10 +68,14 @@ class RouterTest {
     }
 
     private static String route(@Nullable String names, Set<Trait> traits, boolean isClearingLed) {
+        return route(names, 0, traits, isClearingLed);
+    }
+
+    private static String route(@Nullable String names, int queueKeyIndex, Set<Trait> traits, boolean isClearingLed) {
         List<Key> keys = words(names).stream()
                 .map(name -> new Key().set(0, name.getBytes(UTF_8)))
                 .toList();
-        return switch (Router.route(keys, traits, new ByName(isClearingLed))) {
+        return switch (Router.route(keys, queueKeyIndex, traits, new ByName(isClearingLed))) {
             case Route.QuorumRead _ -> "quorum read";
             case Route.InParts _ -> "in parts";
             case Route.NoLeader _ -> "no leader";
@@ -121,6 +125,18 @@ class RouterTest {
         """)
     void aJobWithAStrictKeyIsLed(@Nullable String keys, @Nullable String traits, String route) {
         assertThat(route(keys, excludingWriters(traits), true)).isEqualTo(route);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        far b        |           | led here by key 1
+        mine b       | CONTENDED | led at 7 by key 1
+        a far        |           | led at 7 by key 1
+        a leaderless | CONTENDED | no leader
+        a b          | QUEUED    | locks of leaders
+        """)
+    void aLedJobGoesByItsQueueKey(String keys, @Nullable String traits, String route) {
+        assertThat(route(keys, 1, excludingWriters(traits), true)).isEqualTo(route);
     }
 
     @ParameterizedTest

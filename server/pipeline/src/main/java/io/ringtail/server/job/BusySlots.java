@@ -39,6 +39,11 @@ public final class BusySlots {
         open.set(slot, --openLanes[slot] > 0);
     }
 
+    /** How many pipelines and batches of other nodes have jobs under way for a slot. */
+    public int laneCount(int slot) {
+        return open.get(slot) ? openLanes[slot] : 0;
+    }
+
     /** Such a job has been answered, and was no read. */
     public void written(int slot, long nowMillis) {
         writtenMillis[slot] = (int) nowMillis;

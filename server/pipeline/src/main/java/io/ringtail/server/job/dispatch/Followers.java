@@ -1,10 +1,18 @@
 package io.ringtail.server.job.dispatch;
 
+import io.ringtail.server.job.Job;
+import java.util.List;
+
 /** The jobs that commit together with the job that is being run. */
 public interface Followers {
 
     /** Of a job that commits by itself. */
     Followers NONE = new Followers() {
+        @Override
+        public List<Job> expected() {
+            return List.of();
+        }
+
         @Override
         public void stage() {}
 
@@ -14,6 +22,9 @@ public interface Followers {
         @Override
         public void committed() {}
     };
+
+    /** The jobs that are likely to follow, in their order, if the first job brings their locks and records. */
+    List<Job> expected();
 
     /** The first job has staged its changes under its locks. Called once for each of its runs that gets so far. */
     void stage();

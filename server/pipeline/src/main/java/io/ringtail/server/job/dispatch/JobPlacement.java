@@ -19,6 +19,7 @@ import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Reroute;
 import io.ringtail.cluster.view.Rerun;
 import io.ringtail.cluster.view.Restart;
+import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Command;
@@ -35,6 +36,7 @@ import io.ringtail.server.job.parts.PartsCutter;
 import io.ringtail.server.job.run.Plan;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Tracker;
+import java.util.List;
 
 /**
  * Takes a job of a cluster as far as it gets without waiting. It runs the job, and when a run ends with a {@link
@@ -262,7 +264,7 @@ final class JobPlacement {
         }
         return switch (route) {
             case Route.QuorumRead _ -> fetch(job, -1, false);
-            case Route.UnderLocks(boolean isLed) -> borrowLocks(job, isLed);
+            case Route.UnderLocks(boolean isLed) -> borrowLocks(job, isLed, followers);
             case Route.InParts _ -> inParts(job, followers);
             case Route.AtOwner(long memberId, int keyIndex, int slot, boolean isLed)
             when isQueued && memberId == Places.SELF -> {
@@ -357,12 +359,13 @@ final class JobPlacement {
         return Wait.POSTPONED;
     }
 
-    private JobState borrowLocks(Job job, boolean isLed) {
+    private JobState borrowLocks(Job job, boolean isLed, Followers followers) {
+        List<List<Key>> ahead = isLed ? FollowerKeys.of(job, followers, plan) : List.of();
         planRecords(job, isLed);
         if (isLed && job.session() != null && plan.size() > 0) {
             execution.owners().countOwnCommand(plan.keys()[0].slot());
         }
-        execution.borrowedLocks().fetch(job.client(), plan.keys(), plan.size(), job.host()::resume);
+        execution.borrowedLocks().fetch(job.client(), plan.keys(), plan.size(), ahead, job.host()::resume);
         return Wait.CALLBACK;
     }
 

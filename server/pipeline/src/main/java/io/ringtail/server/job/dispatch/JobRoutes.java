@@ -71,7 +71,7 @@ final class JobRoutes {
         // Any other read without a session has been handed back, or runs here for another node.
         note(Trait.TRAVELS, (job.session() != null || traits.contains(Trait.LAGS)) && mayTravel(job));
         note(Trait.EXCLUDES_WRITERS, client.intent.writes());
-        return Router.route(plan, traits, execution.owners().placesOf(client));
+        return routeDescribed(job, client);
     }
 
     /** Routes a job that has left its pipeline, or that has to queue behind one that has. */
@@ -79,20 +79,48 @@ final class JobRoutes {
         describe(job);
         note(Trait.TRAVELS, mayTravel(job));
         if (job.isBriefRead()) {
-            Route ofRead = Router.route(plan, traits, execution.owners().placesOf(client));
+            Route ofRead = routeDescribed(job, client);
             if (ofRead instanceof Route.AtOwner || !suitsGroup(job)) {
                 return ofRead;
             }
         }
         traits.add(Trait.EXCLUDES_WRITERS);
         note(Trait.NEEDS_LOCKS, needsLocks);
-        Route route = Router.route(plan, traits, execution.owners().placesOf(client));
+        Route route = routeDescribed(job, client);
         // Only a leader reads packed elements under a lock.
         boolean walksBetterHere = job.isBriefRead()
                 && (job.command().has(CommandFlag.LISTS) || job.command().has(CommandFlag.PICKS))
                 && route instanceof Route.AtOwner owner
                 && !(owner.isLed() && execution.owners().readers.givesUpLongWalks(owner.memberId()));
         return walksBetterHere ? Route.QUORUM_READ : route;
+    }
+
+    private Route routeDescribed(Job job, ClientState client) {
+        return Router.route(plan, queueKeyIndex(job), traits, execution.owners().placesOf(client));
+    }
+
+    /**
+     * A write of a few slots queues at the one that has the most jobs under way. Jobs that meet at a busy key then
+     * share groups, wherever they name it. The choice stays, so that a job that waits in a lane keeps its slot.
+     */
+    private int queueKeyIndex(Job job) {
+        if (plan.size() < 2 || job.isRead() || job.command().has(CommandFlag.BLOCKING)) {
+            return 0;
+        }
+        if (!job.findings().hasQueueKey()) {
+            job.findings().chooseQueueKey(plan.size() > ORDERED_KEYS_MAX ? 0 : busiestLedKey());
+        }
+        return job.findings().queueKeyIndex();
+    }
+
+    private int busiestLedKey() {
+        int busiest = 0;
+        for (int i = 1; i < plan.size(); i++) {
+            boolean isBusier = busySlots.laneCount(plan.get(i).slot())
+                    > busySlots.laneCount(plan.get(busiest).slot());
+            busiest = isBusier && execution.owners().isLed(plan.get(i)) ? i : busiest;
+        }
+        return busiest;
     }
 
     private boolean mayTravel(Job job) {
@@ -141,7 +169,7 @@ final class JobRoutes {
                 Trait.CONTENDED,
                 plan.size() > 1
                         && (command.has(CommandFlag.BLOCKING)
-                                || isBusy(plan.getFirst().slot())));
+                                || isBusy(plan.get(queueKeyIndex(job)).slot())));
     }
 
     private void note(Trait trait, boolean isSo) {
@@ -218,14 +246,10 @@ final class JobRoutes {
                         : execution.owners().copiesOf(client, plan.get(keyIndex));
                 yield new Destination(memberId, slot, isLed, copies, slotsBeside(slot, job), way);
             }
-            case Route.NoLeader _ ->
-                new Destination(
-                        Places.NOBODY,
-                        plan.getFirst().slot(),
-                        true,
-                        0,
-                        slotsBeside(plan.getFirst().slot(), job),
-                        Way.IN_GROUP);
+            case Route.NoLeader _ -> {
+                int slot = plan.get(queueKeyIndex(job)).slot();
+                yield new Destination(Places.NOBODY, slot, true, 0, slotsBeside(slot, job), Way.IN_GROUP);
+            }
             case Route.QuorumRead _, Route.UnderLocks _, Route.InParts _ -> null;
         };
     }
@@ -303,8 +327,9 @@ final class JobRoutes {
         footprint.begin(
                 followsAll ? Footprint.Reach.EVERYTHING : Footprint.Reach.SLOTS,
                 !readsAside && mayQueue(job) ? usual : Queueing.NEVER);
+        int first = queueKeyIndex(job);
         for (int i = 0; i < plan.size(); i++) {
-            footprint.add(plan.get(i).slot());
+            footprint.add(plan.get((first + i) % plan.size()).slot());
         }
         return footprint;
     }

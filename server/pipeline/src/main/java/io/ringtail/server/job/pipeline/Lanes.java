@@ -213,6 +213,7 @@ final class Lanes {
                 if (bySlot.putIfAbsent(slots.get(i), this) == null) {
                     otherSlots = otherSlots == null ? new ArrayList<>(2) : otherSlots;
                     otherSlots.add(slots.get(i));
+                    loop.owners().laneOpened(slots.get(i));
                 }
             }
         }
@@ -399,8 +400,9 @@ final class Lanes {
         private void goOn() {
             if (entries.isEmpty()) {
                 bySlot.remove(slot);
-                if (otherSlots != null) {
-                    otherSlots.forEach(bySlot::remove);
+                for (int i = 0; otherSlots != null && i < otherSlots.size(); i++) {
+                    bySlot.remove(otherSlots.get(i));
+                    loop.owners().laneClosed(otherSlots.get(i));
                 }
                 laneCount--;
                 readLaneCount -= isOfRead ? 1 : 0;

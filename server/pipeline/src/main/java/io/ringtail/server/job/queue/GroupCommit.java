@@ -279,6 +279,11 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
     // ---- its followers
 
     @Override
+    public List<Job> expected() {
+        return lines.getFirst().expectedFollowers(this::isAlike);
+    }
+
+    @Override
     public void stage() {
         Job job = Objects.requireNonNull(first);
         JobBatch itsBatch = lines.getFirst().batches.element();
@@ -291,6 +296,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
             startNanos = context.turns.nanoTime();
             serveWaitingClients(job);
             boolean goesOn = addFollowers(lines.getFirst(), itsBatch);
+            lines.getFirst().grouped(group.size());
             while (goesOn && !isFull()) {
                 goesOn = addNextLine();
             }
@@ -334,11 +340,15 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         return true;
     }
 
-    private boolean follow(Job job, JobBatch batch) {
-        boolean isAlike = Objects.equals(batch.client.readLevel(), client.readLevel())
+    private boolean isAlike(Job job, JobBatch batch) {
+        return Objects.equals(batch.client.readLevel(), client.readLevel())
                 && Objects.equals(batch.client.writeLevel(), client.writeLevel())
-                && batch.client.trace() == null;
-        if (!isAlike || !isGroupable(job) || isFull()) {
+                && batch.client.trace() == null
+                && isGroupable(job);
+    }
+
+    private boolean follow(Job job, JobBatch batch) {
+        if (!isAlike(job, batch) || isFull()) {
             return false;
         }
         job.runsAt(this);

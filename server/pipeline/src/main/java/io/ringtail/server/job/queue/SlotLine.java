@@ -1,7 +1,11 @@
 package io.ringtail.server.job.queue;
 
+import io.ringtail.server.job.Job;
 import io.ringtail.server.job.pipeline.JobBatch;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class SlotLine {
+
+    private static final int EXPECTED_MAX = 64;
 
     final ArrayDeque<JobBatch> batches = new ArrayDeque<>(2);
     private int slot;
@@ -19,6 +25,9 @@ final class SlotLine {
 
     /** The batch that was first when upkeep last went ahead. */
     private @Nullable JobBatch overtaken;
+
+    /** Twice as many as have followed in the last group, so that little is borrowed for jobs that cannot follow. */
+    private int expectedMax;
 
     /** The group that runs or commits the line's first jobs. */
     interface Holder {
@@ -31,6 +40,7 @@ final class SlotLine {
 
     void begin(int ofSlot) {
         slot = ofSlot;
+        expectedMax = EXPECTED_MAX;
     }
 
     /** Lets go of all batches, so that a spare line holds no requests. */
@@ -66,6 +76,24 @@ final class SlotLine {
             step.arrived(first.arrivalNanos());
             batches.addFirst(step);
         }
+    }
+
+    /** The jobs behind the first one, up to one that is not wanted. */
+    List<Job> expectedFollowers(BiPredicate<Job, JobBatch> isWanted) {
+        List<Job> jobs = new ArrayList<>();
+        for (JobBatch batch : batches) {
+            for (int i = batch.answeredCount() + (batch == batches.peek() ? 1 : 0); i < batch.jobs.size(); i++) {
+                if (jobs.size() == expectedMax || !isWanted.test(batch.jobs.get(i), batch)) {
+                    return jobs;
+                }
+                jobs.add(batch.jobs.get(i));
+            }
+        }
+        return jobs;
+    }
+
+    void grouped(int jobCount) {
+        expectedMax = Math.min(EXPECTED_MAX, 2 * jobCount);
     }
 
     int slot() {
