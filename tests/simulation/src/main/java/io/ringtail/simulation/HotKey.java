@@ -75,12 +75,15 @@ final class HotKey {
         };
     }
 
-    /** A transaction that reads or increments a counter of another slot, and then makes this key grow. */
+    /** A transaction or a script that reads or increments a counter of another slot, and then makes this key grow. */
     Command after(HotKey counter) {
         String member = drawMember();
         Growth growth = growth(member);
         int added = random.nextInt(2);
-        String lines = Requests.transaction((added == 0 ? "GET " : "INCR ") + counter.name, growth.request);
+        String other = (added == 0 ? "GET " : "INCR ") + counter.name;
+        String lines = random.nextInt(4) == 0
+                ? Requests.scripted(other, growth.request)
+                : Requests.transaction(other, growth.request);
         return new Command(lines, write(member, lines, List.of(growth)).then().andThen(result -> {
             if (result.isAnswered() || added > 0) {
                 long length = result.isAnswered() ? count(result.words().getFirst()) : SequenceOrder.UNTOLD;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Clients that send deep pipelines to one or two {@linkplain HotKey hot keys}, at all nodes. They also add to a counter
- * by {@code WATCH}, {@code GET} and {@code SET}. In every second run, transactions also use counters of other slots,
+ * by {@code WATCH}, {@code GET} and {@code SET}. In every second run, commands also use counters of other slots,
  * which have writers of their own.
  *
  * <p>Plain {@code SET}s do not order themselves. So a pipeline sends them to a private key in the slot of a hot key,

@@ -63,6 +63,11 @@ final class Requests {
         return script("return " + call(request), keyOf(request));
     }
 
+    /** The same with two requests, whose replies it returns in a list. */
+    static String scripted(String first, String second) {
+        return script("return {" + call(first) + "," + call(second, 2) + "}", keyOf(first), keyOf(second));
+    }
+
     /**
      * A script that takes too many steps for an event loop. It makes the requests and returns their replies, errors
      * included.
@@ -111,9 +116,13 @@ final class Requests {
     }
 
     private static String call(String request) {
+        return call(request, 1);
+    }
+
+    private static String call(String request, int keyNumber) {
         String key = keyOf(request);
         return Stream.of(request.split(" ", -1))
-                .map(word -> word.equals(key) ? "KEYS[1]" : "'" + word + "'")
+                .map(word -> word.equals(key) ? "KEYS[" + keyNumber + "]" : "'" + word + "'")
                 .collect(Collectors.joining(",", "redis.call(", ")"));
     }
 }

@@ -67,6 +67,18 @@ final class SharedKeyGroupsTest {
         }
     }
 
+    @Test
+    void scriptsShareProposalsToo() {
+        String script = "EVAL return{redis.call('incr',KEYS[1]),redis.call('incr',KEYS[2])} 2 own%d shared";
+        try (Stage stage = new Stage(Set.of())) {
+            noteRequests(stage);
+
+            assertOneAfterTheOther(await(stage, sendAll(stage, 3, script)), "1 %d");
+
+            assertThat(Collections.frequency(requests, PROPOSE)).isLessThanOrEqualTo(JOBS / 2);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void thoseOfOnePipelineShareProposalsAndKeepTheirOrder(int node) {

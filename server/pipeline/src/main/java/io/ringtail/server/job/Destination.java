@@ -9,15 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memberId the slot's owner; {@link Places#SELF} for this node, {@link Places#NOBODY} during an election
  * @param copies how many nodes have the job's writes when another member answers
- * @param otherSlots that the job touches too; null if it may touch any
+ * @param otherSlots that the job names too, unless they are many
+ * @param isWide whether the job may touch further slots
  */
 public record Destination(
-        long memberId,
-        int slot,
-        boolean isLed,
-        int copies,
-        @Nullable List<Integer> otherSlots,
-        Way way) {
+        long memberId, int slot, boolean isLed, int copies, List<Integer> otherSlots, boolean isWide, Way way) {
     /** How the member runs the job. */
     public enum Way {
         IN_GROUP,
@@ -28,7 +24,7 @@ public record Destination(
     }
 
     public boolean touchesOtherSlots() {
-        return otherSlots == null || !otherSlots.isEmpty();
+        return isWide || !otherSlots.isEmpty();
     }
 
     /** The way of a batch when this job has joined it; null if the job needs another batch. */

@@ -244,29 +244,34 @@ final class JobRoutes {
                 int copies = memberId == Places.SELF || way == Way.AS_READ
                         ? 0
                         : execution.owners().copiesOf(client, plan.get(keyIndex));
-                yield new Destination(memberId, slot, isLed, copies, slotsBeside(slot, job), way);
+                yield new Destination(memberId, slot, isLed, copies, slotsBeside(slot), isWide(job), way);
             }
             case Route.NoLeader _ -> {
                 int slot = plan.get(queueKeyIndex(job)).slot();
-                yield new Destination(Places.NOBODY, slot, true, 0, slotsBeside(slot, job), Way.IN_GROUP);
+                yield new Destination(Places.NOBODY, slot, true, 0, slotsBeside(slot), isWide(job), Way.IN_GROUP);
             }
             case Route.QuorumRead _, Route.UnderLocks _, Route.InParts _ -> null;
         };
     }
 
     /** See {@link Destination#otherSlots}. */
-    private @Nullable List<Integer> slotsBeside(int slot, Job job) {
-        boolean hasOne = Router.haveOneSlot(plan);
-        if (reachesEverything(job) || plan.isEmpty() || (!hasOne && plan.size() > ORDERED_KEYS_MAX)) {
-            return null;
+    private List<Integer> slotsBeside(int slot) {
+        if (plan.size() > ORDERED_KEYS_MAX || Router.haveOneSlot(plan)) {
+            return List.of();
         }
-        List<Integer> others = hasOne ? List.of() : new ArrayList<>(plan.size());
-        for (int i = 0; !hasOne && i < plan.size(); i++) {
+        List<Integer> others = new ArrayList<>(plan.size());
+        for (int i = 0; i < plan.size(); i++) {
             if (plan.get(i).slot() != slot) {
                 others.add(plan.get(i).slot());
             }
         }
         return others;
+    }
+
+    private boolean isWide(Job job) {
+        return reachesEverything(job)
+                || plan.isEmpty()
+                || (plan.size() > ORDERED_KEYS_MAX && !Router.haveOneSlot(plan));
     }
 
     private Way wayOf(Job job, ClientState client) {

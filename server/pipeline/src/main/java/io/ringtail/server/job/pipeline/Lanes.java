@@ -147,11 +147,8 @@ final class Lanes {
             loop.owners().laneOpened(to.slot());
         }
         jobCount++;
-        if (to.otherSlots() instanceof List<Integer> others) {
-            lane.claim(others);
-        } else {
-            wideCount++;
-        }
+        lane.claim(to.otherSlots());
+        wideCount += to.isWide() ? 1 : 0;
         bytes += job.bytes();
         lane.add(job, to, awaited);
     }
@@ -171,7 +168,7 @@ final class Lanes {
             this.isForeignRead = to.way() != Way.IN_GROUP;
             this.number = number;
             this.job = job;
-            this.isWide = to.otherSlots() == null;
+            this.isWide = to.isWide();
         }
     }
 

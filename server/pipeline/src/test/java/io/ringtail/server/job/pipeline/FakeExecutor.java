@@ -116,6 +116,7 @@ final class FakeExecutor implements JobExecutor {
                 IntStream.range(2, job.request().count())
                         .mapToObj(i -> Integer.valueOf(word(job, i)))
                         .toList(),
+                false,
                 job.command().name().equals("farget") ? Destination.Way.EITHER : Destination.Way.IN_GROUP);
     }
 
