@@ -2,12 +2,14 @@ package io.ringtail.simulation;
 
 import static io.ringtail.cluster.message.MessageType.LOCK;
 import static io.ringtail.cluster.message.MessageType.PROPOSE;
+import static io.ringtail.cluster.message.MessageType.READ;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.message.MessageType;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Transactions that each change a key of their own, and one key that they all share. */
 final class SharedKeyGroupsTest {
     private static final int JOBS = 120;
-    private static final String SHARED_LAST = "MULTI;INCR own%d;INCR shared;EXEC";
-    private static final String SHARED_FIRST = "MULTI;INCR shared;INCR own%d;EXEC";
+    private static final String SHARED_LAST = "MULTI;INCR own%s;INCR shared;EXEC";
+    private static final String SHARED_FIRST = "MULTI;INCR shared;INCR own%s;EXEC";
 
     private final List<MessageType> requests = new ArrayList<>();
 
@@ -62,18 +64,18 @@ final class SharedKeyGroupsTest {
 
             List<String> replies = await(stage, sendAll(stage, nodes, isSharedFirst ? SHARED_FIRST : SHARED_LAST));
 
-            assertOneAfterTheOther(replies, isSharedFirst ? "%d 1" : "1 %d");
+            assertOneAfterTheOther(replies, isSharedFirst ? "%s 1" : "1 %s");
             assertThat(Collections.frequency(requests, PROPOSE)).isLessThanOrEqualTo(JOBS / 2);
         }
     }
 
     @Test
     void scriptsShareProposalsToo() {
-        String script = "EVAL return{redis.call('incr',KEYS[1]),redis.call('incr',KEYS[2])} 2 own%d shared";
+        String script = "EVAL return{redis.call('incr',KEYS[1]),redis.call('incr',KEYS[2])} 2 own%s shared";
         try (Stage stage = new Stage(Set.of())) {
             noteRequests(stage);
 
-            assertOneAfterTheOther(await(stage, sendAll(stage, 3, script)), "1 %d");
+            assertOneAfterTheOther(await(stage, sendAll(stage, 3, script)), "1 %s");
 
             assertThat(Collections.frequency(requests, PROPOSE)).isLessThanOrEqualTo(JOBS / 2);
         }
@@ -85,7 +87,7 @@ final class SharedKeyGroupsTest {
         try (Stage stage = new Stage(Set.of())) {
             noteRequests(stage);
             String pipeline = IntStream.range(0, JOBS)
-                    .mapToObj(i -> "MULTI;APPEND own%d %d.;APPEND shared %d.;EXEC".formatted(i % 50, i, i))
+                    .mapToObj(i -> "MULTI;APPEND own%s %s.;APPEND shared %s.;EXEC".formatted(i % 50, i, i))
                     .collect(joining(";"));
 
             assertThat(stage.ask(node, pipeline + ";GET shared"))
@@ -186,6 +188,67 @@ final class SharedKeyGroupsTest {
             assertThat(keys.stream()
                             .filter(key -> replies.get(keys.indexOf(key)).matches("\\d+ \\d+")))
                     .containsExactlyElementsOf(served);
+        }
+    }
+
+    @Test
+    void aTransactionDoesNotFailBecauseTheDisksOfALaterOneAreFull() {
+        int node = 2;
+        try (Stage stage = new Stage(Set.of(), 6)) {
+            stage.fillDisk(0);
+            stage.fillDisk(1);
+            stage.pass(6000);
+            List<String> keys = IntStream.range(0, 40).mapToObj(i -> "own" + i).toList();
+            List<String> served = keys.stream()
+                    .filter(key -> stage.ask(node, "INCR " + key).equals("1"))
+                    .toList();
+            assertThat(served).hasSizeBetween(2, keys.size() - 1);
+
+            List<String> replies = await(
+                    stage,
+                    keys.stream()
+                            .map(key ->
+                                    stage.send(node, Requests.transaction("INCR " + key, "INCR " + served.getFirst())))
+                            .toList());
+
+            assertThat(served).allMatch(key -> replies.get(keys.indexOf(key)).matches("\\d+ \\d+"));
+        }
+    }
+
+    @Test
+    void aLongScriptKeepsNoLockOfALaterTransaction() {
+        try (Stage stage = new Stage(Set.of())) {
+            String shared = stage.keysLedBy(0).getFirst();
+            List<String> own = stage.keysLedBy(1);
+            stage.awaitSync();
+            Set<String> keys = new LinkedHashSet<>(List.of(shared, own.get(0)));
+            CompletableFuture<String> script = stage.send(0, Requests.longScript(keys, List.of("INCR " + shared), 500));
+            CompletableFuture<String> later =
+                    stage.send(0, Requests.transaction("INCR " + shared, "INCR " + own.get(1)));
+            stage.pass(50);
+
+            assertThat(stage.ask(1, "INCR " + own.get(1))).isEqualTo("1");
+
+            assertThat(script).isNotDone();
+            assertThat(await(stage, List.of(script, later))).containsExactly("1", "2 2");
+        }
+    }
+
+    @Test
+    void aTransactionDoesNotWaitForTheLargeValueOfALaterOne() {
+        try (Stage stage = new Stage(Set.of())) {
+            String shared = stage.keysLedBy(0).getFirst();
+            List<String> own = stage.keysLedBy(1);
+            String ignored = stage.ask(1, "SET " + own.get(1) + " " + "x".repeat(20_000));
+            noteRequests(stage);
+
+            CompletableFuture<String> first =
+                    stage.send(0, Requests.transaction("INCR " + shared, "INCR " + own.get(0)));
+            CompletableFuture<String> later = stage.send(0, "DEL " + shared + " " + own.get(1));
+            stage.passUntil(first::isDone);
+
+            assertThat(requests).doesNotContain(READ);
+            assertThat(await(stage, List.of(first, later))).containsExactly("1 1", "2");
         }
     }
 }

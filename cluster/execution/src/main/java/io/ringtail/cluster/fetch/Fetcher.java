@@ -56,6 +56,11 @@ public final class Fetcher {
         return !quorums.readHeld(key, probe, ValuePart.NONE) || probe.hasElementsOutside();
     }
 
+    /** Whether a key has a large value, by what this node holds. */
+    public boolean holdsLargeValue(Key key) {
+        return fetches.holdsLarge(key, small);
+    }
+
     /**
      * Places a client's command here, and reads its keys at a quorum.
      *

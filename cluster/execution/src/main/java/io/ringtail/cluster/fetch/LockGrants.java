@@ -37,6 +37,7 @@ public final class LockGrants {
     private final Set<Name> confirmed = new HashSet<>();
 
     private int awaited;
+    private boolean hasLocksOfFollowers;
 
     public void await() {
         awaited++;
@@ -58,6 +59,16 @@ public final class LockGrants {
                 terms.merge(request.primaryOf(), grant.term(i), Math::min);
             }
         }
+    }
+
+    /** Adds locks that only later jobs of the group need. */
+    public void addForFollowers(List<LockGrant.Request> requests, LockGrant grant) {
+        add(requests, grant);
+        hasLocksOfFollowers = true;
+    }
+
+    public boolean hasLocksOfFollowers() {
+        return hasLocksOfFollowers;
     }
 
     /** Whether a term has ended in which a lock was granted. */

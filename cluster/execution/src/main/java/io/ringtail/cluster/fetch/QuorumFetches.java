@@ -343,7 +343,7 @@ final class QuorumFetches {
         return true;
     }
 
-    private boolean holdsLarge(Key key, ValuePart wanted) {
+    boolean holdsLarge(Key key, ValuePart wanted) {
         try {
             return quorums.readHeld(key, probe, wanted) && probe.isPart() && probe.wholeValueSize() > LEFT_BYTES_MIN;
         } catch (UncheckedIOException e) {

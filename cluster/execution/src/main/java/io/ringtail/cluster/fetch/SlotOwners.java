@@ -72,6 +72,12 @@ public final class SlotOwners {
         return local.shards().of(key).term() != 0;
     }
 
+    /** Whether a key needs a leader, and this node knows of none. */
+    public boolean lacksLeader(Key key) {
+        return isLed(key)
+                && peers.leaders().at.leader(local.routes(), local.shards().of(key)) == null;
+    }
+
     public boolean isLed(Key key) {
         return peers.isLed(key, null);
     }

@@ -8,6 +8,8 @@ import io.ringtail.cluster.fetch.SlotOwners;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.cluster.shard.Council;
+import io.ringtail.cluster.shard.Shards;
+import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,9 +23,9 @@ import java.util.TreeMap;
  * The locks that a led command borrows for the jobs behind it, once it has its own. With these locks and their records,
  * jobs that share only one busy slot can be one group. Confined to the command's loop.
  *
- * <p>The locks are only tried, so there is no deadlock, and a refusal only ends the group early. The group's entry
- * needs a majority for each of them, and goes to all their replicas. So it takes in no shard with a replica that is
- * down, unless the command needs these replicas itself, and only so many nodes.
+ * <p>The locks are only tried, so there is no deadlock, and a refusal only ends the group early. But all jobs of an
+ * entry share its fate and its copies, and it goes to the replicas of all of them. So the keys have to be of the
+ * command's own keyspaces, and on few nodes. If they have several sets of replicas, all of these have to be well.
  */
 final class FollowerLoan {
     private static final int REPLICAS_MAX = 12;
@@ -32,17 +34,21 @@ final class FollowerLoan {
     private final SlotOwners owners;
     private final ClientState client;
     private final List<List<Key>> keysByJob;
+    private final Set<Keyspace> keyspaces = new HashSet<>();
     private final Set<Council> councils = new HashSet<>();
     private final Set<Long> replicas = new HashSet<>();
     private final Set<LockGrant.Request> requested = new HashSet<>();
+    private boolean areAllWell = true;
 
     FollowerLoan(Peers peers, SlotOwners owners, ClientState client, List<Key> own, List<List<Key>> keysByJob) {
         this.peers = peers;
         this.owners = owners;
         this.client = client;
         this.keysByJob = keysByJob;
-        own.forEach(key -> councils.add(peers.local().shards().seat(key).council()));
-        councils.forEach(council -> replicas.addAll(council.members()));
+        for (Key key : own) {
+            keyspaces.add(peers.local().shards().keyspace(key));
+            boolean ignored = takesIn(key);
+        }
     }
 
     /** Tries the locks, and adds the keys of the jobs that have all of theirs to those which {@code read} asks for. */
@@ -61,7 +67,7 @@ final class FollowerLoan {
     private boolean tryFor(List<Key> keys, Runnable read) {
         Map<Long, List<LockGrant.Request>> byLender = new TreeMap<>();
         for (Key key : keys) {
-            if (!isAlike(key) || !takesIn(peers.local().shards().seat(key).council())) {
+            if (!isAlike(key) || !takesIn(key)) {
                 return false;
             }
             LockGrant.Request lock = lockOf(key);
@@ -79,18 +85,21 @@ final class FollowerLoan {
 
     /** Whether the key is read and written as safely at the command's levels as at those of a job of its own. */
     private boolean isAlike(Key key) {
-        return peers.isLed(key, client.writeLevel())
-                && peers.local().shards().isStrict(key, client.fetchLevel(), false);
+        Shards shards = peers.local().shards();
+        return keyspaces.contains(shards.keyspace(key))
+                && peers.isLed(key, client.writeLevel())
+                && shards.isStrict(key, client.fetchLevel(), false);
     }
 
-    private boolean takesIn(Council council) {
-        if (councils.contains(council)) {
-            return true;
+    /** Counts the replicas of a key among those of the entry. Returns whether the entry may have them all. */
+    private boolean takesIn(Key key) {
+        Council council = peers.local().shards().seat(key).council();
+        if (councils.add(council)) {
+            replicas.addAll(council.members());
+            areAllWell &= !peers.local().mayLackRoom(council)
+                    && council.members().stream().allMatch(peers.leaders().at::reaches);
         }
-        replicas.addAll(council.members());
-        return replicas.size() <= REPLICAS_MAX
-                && council.members().stream().allMatch(peers.leaders().at::reaches)
-                && councils.add(council);
+        return councils.size() == 1 || (areAllWell && replicas.size() <= REPLICAS_MAX);
     }
 
     private LockGrant.Request lockOf(Key key) {
@@ -115,7 +124,7 @@ final class FollowerLoan {
         held.asked.add(peers.requests().borrow(lender, locks, false, isGranted -> {
             if (client.locks.borrowed() == held) {
                 if (isGranted) {
-                    held.add(locks, held.asked.get(index));
+                    held.addForFollowers(locks, held.asked.get(index));
                 }
                 peers.quorums().beginTurn();
                 answered(held, read);

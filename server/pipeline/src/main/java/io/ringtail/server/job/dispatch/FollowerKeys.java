@@ -1,11 +1,13 @@
 package io.ringtail.server.job.dispatch;
 
+import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.engine.record.Key;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.run.Plan;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,17 +25,14 @@ final class FollowerKeys {
      *
      * @param plan is overwritten
      */
-    static List<List<Key>> of(Job first, Followers followers, Plan plan) {
-        if (Plan.clears(first)
-                || first.findings().has(Finding.BLIND)
-                || first.findings().isLong()
-                || first.client().trace() != null) {
+    static List<List<Key>> of(Job first, Followers followers, Plan plan, Fetcher fetcher) {
+        if (Plan.clears(first) || first.findings().has(Finding.BLIND)) {
             return List.of();
         }
         List<List<Key>> byJob = new ArrayList<>();
         int count = 0;
         for (Job job : followers.expected()) {
-            if (Plan.clears(job) || !planFew(job, plan) || count + plan.size() > KEYS_MAX) {
+            if (Plan.clears(job) || !planSmall(job, plan, fetcher) || count + plan.size() > KEYS_MAX) {
                 break;
             }
             count += plan.size();
@@ -46,12 +45,14 @@ final class FollowerKeys {
         return byJob;
     }
 
-    private static boolean planFew(Job job, Plan plan) {
+    /** Puts the records of a job into the plan. Returns whether they are few, and none seems large. */
+    private static boolean planSmall(Job job, Plan plan, Fetcher fetcher) {
         try {
             return plan.keysOf(job).size() <= JOB_KEYS_MAX
+                    && !plan.any(fetcher::holdsLargeValue)
                     && plan.recordsOf(job).size() <= JOB_KEYS_MAX;
-        } catch (QuorumException | CommandException e) {
-            // The job meets this again when it is the first, and is answered with it.
+        } catch (QuorumException | CommandException | UncheckedIOException e) {
+            // The job meets this again when it is the first.
             return false;
         }
     }

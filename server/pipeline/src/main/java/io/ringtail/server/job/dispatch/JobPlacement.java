@@ -360,7 +360,7 @@ final class JobPlacement {
     }
 
     private JobState borrowLocks(Job job, boolean isLed, Followers followers) {
-        List<List<Key>> ahead = isLed ? FollowerKeys.of(job, followers, plan) : List.of();
+        List<List<Key>> ahead = isLed ? FollowerKeys.of(job, followers, plan, execution.fetcher()) : List.of();
         planRecords(job, isLed);
         if (isLed && job.session() != null && plan.size() > 0) {
             execution.owners().countOwnCommand(plan.keys()[0].slot());

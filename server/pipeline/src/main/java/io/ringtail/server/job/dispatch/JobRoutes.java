@@ -108,9 +108,21 @@ final class JobRoutes {
             return 0;
         }
         if (!job.findings().hasQueueKey()) {
-            job.findings().chooseQueueKey(plan.size() > ORDERED_KEYS_MAX ? 0 : busiestLedKey());
+            job.findings().chooseQueueKey(plan.size() > ORDERED_KEYS_MAX ? 0 : chooseQueueKey());
         }
         return job.findings().queueKeyIndex();
+    }
+
+    /** A job that has to wait for a leader does so in that slot's queue, where it holds up no job of a busy slot. */
+    private int chooseQueueKey() {
+        int busiest = busiestLedKey();
+        boolean isBusy = busySlots.laneCount(plan.get(busiest).slot()) > 0;
+        for (int i = 0; isBusy && i < plan.size(); i++) {
+            if (execution.owners().lacksLeader(plan.get(i))) {
+                return i;
+            }
+        }
+        return busiest;
     }
 
     private int busiestLedKey() {

@@ -2,6 +2,7 @@ package io.ringtail.server.job.dispatch;
 
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.fetch.JobFindings.Finding;
+import io.ringtail.cluster.fetch.LockGrants;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.view.Obstacle;
 import io.ringtail.cluster.view.Pause;
@@ -231,6 +232,12 @@ final class Runner implements StepRunner {
     }
 
     private boolean attemptExclusive(Job job, boolean writes, ReplyWriter reply, Followers followers) {
+        // A long job has no followers, and must not keep other clients from their slots.
+        if (job.findings().isLong()
+                && job.client().locks.borrowed() instanceof LockGrants held
+                && held.hasLocksOfFollowers()) {
+            throw Pause.LATER.restart();
+        }
         Command command = job.command();
         QueuedTransaction queued = job.queued();
         TransactionRun transaction = queued == null ? null : new TransactionRun(context, scripts, job, queued);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotLine {
 
+    private static final int EXPECTED_AT_FIRST = 16;
     private static final int EXPECTED_MAX = 64;
 
     final ArrayDeque<JobBatch> batches = new ArrayDeque<>(2);
@@ -26,7 +27,7 @@ final class SlotLine {
     /** The batch that was first when upkeep last went ahead. */
     private @Nullable JobBatch overtaken;
 
-    /** Twice as many as have followed in the last group, so that little is borrowed for jobs that cannot follow. */
+    /** Twice the jobs of the last group, so that little is borrowed for jobs that cannot follow. */
     private int expectedMax;
 
     /** The group that runs or commits the line's first jobs. */
@@ -40,7 +41,7 @@ final class SlotLine {
 
     void begin(int ofSlot) {
         slot = ofSlot;
-        expectedMax = EXPECTED_MAX;
+        expectedMax = EXPECTED_AT_FIRST;
     }
 
     /** Lets go of all batches, so that a spare line holds no requests. */
@@ -78,18 +79,22 @@ final class SlotLine {
         }
     }
 
-    /** The jobs behind the first one, up to one that is not wanted. */
+    /** The jobs behind the first one, as long as they and the first one are wanted. */
     List<Job> expectedFollowers(BiPredicate<Job, JobBatch> isWanted) {
         List<Job> jobs = new ArrayList<>();
         for (JobBatch batch : batches) {
-            for (int i = batch.answeredCount() + (batch == batches.peek() ? 1 : 0); i < batch.jobs.size(); i++) {
-                if (jobs.size() == expectedMax || !isWanted.test(batch.jobs.get(i), batch)) {
-                    return jobs;
+            for (int i = batch.answeredCount(); i < batch.jobs.size(); i++) {
+                if (jobs.size() > expectedMax || !isWanted.test(batch.jobs.get(i), batch)) {
+                    return withoutFirst(jobs);
                 }
                 jobs.add(batch.jobs.get(i));
             }
         }
-        return jobs;
+        return withoutFirst(jobs);
+    }
+
+    private static List<Job> withoutFirst(List<Job> jobs) {
+        return jobs.isEmpty() ? jobs : jobs.subList(1, jobs.size());
     }
 
     void grouped(int jobCount) {
