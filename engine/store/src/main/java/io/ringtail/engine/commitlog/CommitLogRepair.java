@@ -98,14 +98,7 @@ public final class CommitLogRepair {
      * copied, so that none refers to one that is missing. If no segment can be read, all are set aside.
      */
     public static Report repairAtAnyLoss(FileSystem fileSystem, Path directory) throws IOException {
-        Report report = new CommitLogRepair(fileSystem, directory, false, true).repair();
-        Path lost = directory.resolve("lost" + LogFormat.ASIDE);
-        if (report.setAside().isEmpty() && !fileSystem.exists(lost)) {
-            // Tells the store not to look for what is missing.
-            fileSystem.create(lost).close();
-            fileSystem.syncDirectory(directory);
-        }
-        return report;
+        return new CommitLogRepair(fileSystem, directory, false, true).repair();
     }
 
     /** What is damaged in one segment, whatever comes before it. Changes nothing. */
@@ -178,9 +171,21 @@ public final class CommitLogRepair {
             return;
         }
         if (copying) {
+            markLoss();
             fileSystem.syncDirectory(directory);
         }
         setAside();
+    }
+
+    /**
+     * A start knows a repaired log by a file that is set aside. It then takes all records, also those of which a
+     * rewrite has made copies, because the copies may be among the missing frames.
+     */
+    private void markLoss() throws IOException {
+        Path lost = directory.resolve("lost" + LogFormat.ASIDE);
+        if (damaged.isEmpty() && !fileSystem.exists(lost)) {
+            fileSystem.create(lost).close();
+        }
     }
 
     private static Path aside(Path damaged) {

@@ -159,6 +159,26 @@ class DamageTest {
     }
 
     @Test
+    void startAfterTheRepairOfAMissingSegmentTakesAllRecords() throws IOException {
+        try (CommitLog log = fixture.open()) {
+            for (int i = 0; i < 200; i++) {
+                fixture.addAndAppend(log, i);
+                log.runOnce();
+                fixture.recordsFrom = i == 10 ? log.position().toLong() : fixture.recordsFrom;
+            }
+        }
+        fixture.open().close();
+        assertThat(fixture.coveredCount).isEqualTo(11);
+
+        disk.delete(LogFormat.segmentFile(fixture.directory, 2));
+        assertThat(CommitLogRepair.repair(disk, fixture.directory, false).setAside()).isEmpty();
+        fixture.open().close();
+
+        assertThat(fixture.coveredCount).isZero();
+        assertThat(fixture.replayed).startsWith(0).endsWith(199).hasSizeLessThan(200);
+    }
+
+    @Test
     void segmentOfAnotherStoreIsRefused() throws IOException {
         write().close();
         fixture.options = CommitLogOptions.of(4711, null);
