@@ -64,7 +64,11 @@ public final class RestoredNode implements AutoCloseable {
                 .stream()
                 .map(keyspace -> keyspace.withReplication(Keyspace.DEFAULT.replication()))
                 .toList();
-        RestoreDisk from = new RestoreDisk(SimulatedPlace.FILES, options.withFileSystem(disk), disk::link);
+        RestoreDisk from = new RestoreDisk(SimulatedPlace.FILES, options.withFileSystem(disk), disk::link, warning -> {
+            if (flaws.isEmpty()) {
+                throw new AssertionError(warning);
+            }
+        });
         try (Store store = Store.open(options, StoreListener.NONE);
                 PastCluster past = new PastCluster(backup, from, flaws)) {
             Member only = new Member(store.nodeId(), machine.host(), 1, 2, 1, "");

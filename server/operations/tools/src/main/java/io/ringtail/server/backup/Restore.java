@@ -168,7 +168,7 @@ public final class Restore implements Closeable {
         Path scratch = directories.scratch();
         Path files = from.localFiles(backup.files(), Files.createDirectory(scratch.resolve("files"), OWNER_ONLY));
         RestoreDisk disk = new RestoreDisk(
-                files, options(scratch), (table, link) -> Files.createSymbolicLink(link, table.toRealPath()));
+                files, options(scratch), (table, link) -> Files.createSymbolicLink(link, table.toRealPath()), out);
         NewNodes into = new NewNodes(ring, nodes, out);
         try (PastCluster past = new PastCluster(backup, disk, Set.of())) {
             past.replay(millis, into, out);

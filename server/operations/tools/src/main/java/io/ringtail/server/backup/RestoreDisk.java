@@ -8,14 +8,16 @@ import io.ringtail.engine.compaction.TombstoneRule;
 import io.ringtail.engine.io.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * Where a {@link PastCluster} finds the files of its backup, and makes its scratch stores. Immutable.
  *
  * @param files has the files of the backup under their names
  * @param scratch the options of the scratch stores, with their file system and their parent directory
+ * @param warnings is told what the scratch stores had to leave out
  */
-public record RestoreDisk(Path files, StoreOptions scratch, Linker linker) {
+public record RestoreDisk(Path files, StoreOptions scratch, Linker linker, Consumer<String> warnings) {
     /** Gives a table of the backup a second name, without copying it. */
     public interface Linker {
         void link(Path existing, Path link) throws IOException;
@@ -34,6 +36,11 @@ public record RestoreDisk(Path files, StoreOptions scratch, Linker linker) {
                         .withoutThreads()
                         .withTombstoneRule(TombstoneRule.KEEP)
                         .withSources(sources),
-                StoreListener.NONE);
+                new StoreListener() {
+                    @Override
+                    public void backgroundFailure(String what, IOException cause) {
+                        warnings.accept("warning: " + what + ": " + cause.getMessage());
+                    }
+                });
     }
 }
