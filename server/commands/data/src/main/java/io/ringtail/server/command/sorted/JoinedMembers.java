@@ -5,15 +5,16 @@ import io.ringtail.engine.tree.PrefixSort;
 import io.ringtail.server.command.ScratchMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a join so far, with their scores. Made for one command; confined to its thread. */
+/**
+ * The members of a merge join so far, with their scores. They are in the order of their hashes, as each input is. So
+ * one pass over an input finds all its members here. Made for one command; confined to its thread.
+ */
 final class JoinedMembers {
-    /** Clients can choose names with one hash. A map stays fast with them because members are comparable. */
-    static final class Member implements Comparable<Member> {
+    static final class Member {
         private static final byte[] NO_NAME = {};
 
         double score;
@@ -40,41 +41,54 @@ final class JoinedMembers {
             return array;
         }
 
-        @Override
-        public int compareTo(Member other) {
+        private int compareName(Member other) {
             return Arrays.compareUnsigned(
                     array, offset, offset + size, other.array, other.offset, other.offset + other.size);
         }
 
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Member member && compareTo(member) == 0;
-        }
-
-        @Override
-        public int hashCode() {
-            return hash;
+        private int compareStored(Member other) {
+            return hash == other.hash ? compareName(other) : Integer.compareUnsigned(hash, other.hash);
         }
     }
 
     private final ScratchMemory memory;
     private final List<Member> all;
-    private final Map<Member, Member> byName;
+    /** So many members are from earlier inputs. */
+    private int earlierCount;
+    /** The members before this index have lesser hashes than the rest of the input. */
+    private int next;
 
     JoinedMembers(ScratchMemory memory, int expectedCount) {
         this.memory = memory;
         all = new ArrayList<>(expectedCount);
-        byName = HashMap.newHashMap(expectedCount);
     }
 
     List<Member> all() {
         return all;
     }
 
-    /** It may also find a member that is not {@linkplain #keep kept}. */
+    /** Begins a pass over an input. The members of two inputs are two ordered runs, which the sort only merges. */
+    void beginInput() {
+        all.sort(Member::compareStored);
+        earlierCount = all.size();
+        next = 0;
+    }
+
+    /** Finds a member of the input among those of earlier inputs. The hashes of one pass must not descend. */
     @Nullable
     Member find(Member named) {
-        return byName.get(named);
+        while (next < earlierCount && Integer.compareUnsigned(all.get(next).hash, named.hash) < 0) {
+            next++;
+        }
+        if (next == earlierCount || all.get(next).hash != named.hash) {
+            return null;
+        }
+        if (all.get(next).compareName(named) == 0) {
+            return all.get(next);
+        }
+        // Clients can choose many names with one hash, and a plain set has those in another order.
+        int index = Collections.binarySearch(all.subList(0, earlierCount), named, Member::compareStored);
+        return index < 0 ? null : all.get(index);
     }
 
     /** Adds a copy of a member that it has not. */
@@ -83,7 +97,6 @@ final class JoinedMembers {
         Member added = new Member().set(named.hash, name, 0, name.length);
         added.score = score;
         all.add(added);
-        byName.put(added, added);
     }
 
     /** Keeps either the members that are found or the others. Afterwards none counts as found. */
@@ -97,7 +110,7 @@ final class JoinedMembers {
         PrefixSort.sort(
                 all,
                 member -> PrefixSort.prefixOf(member.score),
-                (a, b) -> a.score < b.score ? -1 : a.score > b.score ? 1 : a.compareTo(b));
+                (a, b) -> a.score < b.score ? -1 : a.score > b.score ? 1 : a.compareName(b));
         return all;
     }
 }
