@@ -79,6 +79,27 @@ final class GrownCollectionsTest {
         }
     }
 
+    /** A change could not have left so many bytes in the header. */
+    @Test
+    void aNewHashOfThreeKilobytesIsOneRecordUntilItChanges() {
+        IntStream.range(0, HELD)
+                .forEach(i -> fields.put("field:" + i, String.valueOf(i).repeat(3000 / HELD)));
+        String pairs = fields.entrySet().stream()
+                .map(field -> field.getKey() + " " + field.getValue())
+                .collect(joining(" "));
+        assertThat(stage.ask(0, "HSET " + key + " " + pairs)).isEqualTo(String.valueOf(HELD));
+        assertThat(stage.ask(1, "EXPIRE " + key + " 1000;OBJECT ENCODING " + key))
+                .isEqualTo("listpack");
+        assertAllFieldsAtEachNode();
+
+        for (int i = 0; i < NODES; i++) {
+            fields.put("field:1", "changed" + i);
+            assertThat(stage.ask(i, "HSET " + key + " field:1 changed" + i)).isEqualTo("0");
+            assertAllFieldsAtEachNode();
+        }
+        assertThat(stage.ask(1, "OBJECT ENCODING " + key)).isEqualTo("hashtable");
+    }
+
     /** The first reads have the replicas pack the hash. */
     private void assertFieldsNeedNoScan() {
         assertAllFieldsAtEachNode();

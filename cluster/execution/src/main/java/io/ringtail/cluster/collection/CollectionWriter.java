@@ -30,6 +30,12 @@ public final class CollectionWriter {
     /** Bytes of a header that holds elements: it is written whole with each change. */
     public static final int HELD_BYTES_MAX = 2048;
 
+    /**
+     * The same for the names and values of a collection that begins. Many are never changed, such as copies and cached
+     * objects, so only a later change pays for a record of each element. Such a header takes about 4 KiB.
+     */
+    private static final int NEW_BYTES_MAX = 3584;
+
     private final NodeCollections node;
     private final Overlay overlay;
     private final Growth growth;
@@ -133,7 +139,7 @@ public final class CollectionWriter {
 
     private boolean fits(Record before, ElementChanges changes, boolean begins) {
         if (begins || !before.isCollection()) {
-            return changes.count() <= node.heldMax && changes.bytes() <= HELD_BYTES_MAX;
+            return changes.count() <= node.heldMax && changes.bytes() <= NEW_BYTES_MAX;
         }
         return !before.hasElementsOutside()
                 && before.causal().elementCount() + changes.added() <= node.heldMax
