@@ -124,12 +124,27 @@ final class QuorumSource implements Source {
         return gathered.list;
     }
 
+    /** A delta never changes, and names the one before it. So this node's own copies do if none is missing. */
     @Override
     public List<Delta> deltas(DeltaRange range) {
         Key tree = range.tree();
+        node.checkMayWait();
+        if (context.isReplicaOf(tree) && ownChain(range.again()) instanceof List<Delta> own) {
+            return own;
+        }
         ClusterWalk walk = scan(tree.database(), tree.token(), tree.token()).ofMembers(range.start());
         walk.expectMany();
         return range.takeAll(walk);
+    }
+
+    private @Nullable List<Delta> ownChain(DeltaRange range) {
+        try {
+            List<Delta> own = context.reader.deltas(range);
+            return range.hasChain() ? own : null;
+        } catch (UncheckedIOException e) {
+            // The walk meets the damage too, and asks another replica.
+            return null;
+        }
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class Fetcher {
 
     /** Whether the collection at a key may have elements with records of their own, by what this node holds. */
     public boolean seemsLarge(Key key) {
-        return !quorums.readHeld(key, probe, ValuePart.NONE) || probe.hasElementsOutside();
+        return !quorums.readInSync(key, probe, ValuePart.NONE) || probe.hasElementsOutside();
     }
 
     /** Whether a key has a large value, by what this node holds. */
@@ -207,7 +207,7 @@ public final class Fetcher {
             case Fetched.Missing.Comparison(FetchedRecord entry) -> fetches.compare(of, entry);
             case Fetched.Missing.Copy copy -> copy(of, copy);
             case Fetched.Missing.Deltas(DeltaGathering deltas) -> {
-                deltas.walk(deltas.start(), quorums, client.recordLevel(), () -> of.number() != number, () -> {
+                deltas.gather(quorums, client.recordLevel(), () -> of.number() != number, () -> {
                     of.chains.add(deltas);
                     of.resume();
                 });

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk over the members of one key that a command on an event loop waits for. They are read at a quorum, page by
- * page, so it does not matter whether this node has them, or has them in memory. Confined to its loop, which it holds
+ * A walk over the members of one key that a command on an event loop waits for. They are read from replicas, page
+ * by page, so it does not matter whether this node has them, or has them in memory. Confined to its loop, which it holds
  * for one page at a time.
  */
 abstract class Gathering {
@@ -37,6 +37,10 @@ abstract class Gathering {
 
     public final boolean isDone() {
         return isDone;
+    }
+
+    final boolean hasFailed() {
+        return failure != null;
     }
 
     final void checkRead() {

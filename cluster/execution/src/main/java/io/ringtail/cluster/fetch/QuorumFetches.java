@@ -345,7 +345,7 @@ final class QuorumFetches {
 
     boolean holdsLarge(Key key, ValuePart wanted) {
         try {
-            return quorums.readHeld(key, probe, wanted) && probe.isPart() && probe.wholeValueSize() > LEFT_BYTES_MIN;
+            return quorums.readInSync(key, probe, wanted) && probe.isPart() && probe.wholeValueSize() > LEFT_BYTES_MIN;
         } catch (UncheckedIOException e) {
             // The quorum read meets the damage too, and asks another replica.
             return false;

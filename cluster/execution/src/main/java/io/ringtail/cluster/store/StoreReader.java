@@ -7,6 +7,8 @@ import io.ringtail.cluster.view.Pause;
 import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.Spills;
 import io.ringtail.engine.StoreSession;
+import io.ringtail.engine.record.Delta;
+import io.ringtail.engine.record.DeltaRange;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
@@ -17,6 +19,7 @@ import io.ringtail.engine.resident.Residents;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 /** Reads records of this node's own store. Confined to its thread. */
 public final class StoreReader {
@@ -82,6 +85,12 @@ public final class StoreReader {
         long voidThrough = header.causal().membersVoidThrough();
         RecordCursor records = data.scanDatabase(key.database(), behind, key.token(), key.token(), voidThrough);
         return new MemberCursor(records, key, header, fromHash, section.nowMillis());
+    }
+
+    /** What the store holds of a range. May wait for the disk. */
+    public List<Delta> deltas(DeltaRange range) {
+        Key tree = range.tree();
+        return range.takeAll(records(tree.database(), range.start(), tree.token(), tree.token()));
     }
 
     /** A scan over all records of a database behind an internal key, between two tokens. */

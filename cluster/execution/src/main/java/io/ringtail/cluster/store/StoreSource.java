@@ -63,8 +63,7 @@ public final class StoreSource implements Source {
     @Override
     public List<Delta> deltas(DeltaRange range) {
         section.checkMayWait();
-        Key tree = range.tree();
-        return range.takeAll(reader.records(tree.database(), range.start(), tree.token(), tree.token()));
+        return reader.deltas(range);
     }
 
     @Override

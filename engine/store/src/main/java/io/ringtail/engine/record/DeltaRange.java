@@ -20,6 +20,11 @@ public final class DeltaRange {
         this.through = through;
     }
 
+    /** The same range, without deltas. */
+    public DeltaRange again() {
+        return new DeltaRange(tree, after, through);
+    }
+
     public Key tree() {
         return tree;
     }
@@ -53,6 +58,15 @@ public final class DeltaRange {
             }
         }
         return deltas;
+    }
+
+    /** Whether the deltas lead from the last link back to the first, without a gap. */
+    public boolean hasChain() {
+        Link wanted = through;
+        for (Delta delta : deltas.reversed()) {
+            wanted = delta.version().equals(wanted) ? delta.previous() : wanted;
+        }
+        return !wanted.isAfter(after);
     }
 
     /** In the order of their times. */
