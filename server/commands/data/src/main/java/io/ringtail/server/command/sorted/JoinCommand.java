@@ -206,7 +206,6 @@ final class JoinCommand {
     }
 
     private void addAll(JoinedMembers joined, Input input, Slice slice) {
-        joined.beginInput();
         scan(input, slice, (named, stored) -> {
             double score = numberOrZero(weighed(input, stored));
             if (joined.find(named) instanceof Member known) {
@@ -248,7 +247,6 @@ final class JoinCommand {
         // An event loop would have to fetch all of a plain set.
         boolean mayScan = !input.isPlain || call.data().bulk().isInBackground();
         if (mayScan && input.size * slice.share() <= (double) SCANNED_TIMES_MAX * joined.all().size()) {
-            joined.beginInput();
             scan(input, slice, (named, score) -> {
                 if (joined.find(named) instanceof Member known) {
                     combine(known, weighed(input, score));

@@ -5,16 +5,15 @@ import io.ringtail.engine.tree.PrefixSort;
 import io.ringtail.server.command.ScratchMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The members of a merge join so far, with their scores. They are in the order of their hashes, as each input is. So
- * one pass over an input finds all its members here. Made for one command; confined to its thread.
- */
+/** The members of a join so far, with their scores. Made for one command; confined to its thread. */
 final class JoinedMembers {
-    static final class Member {
+    /** Clients can choose names with one hash. A map stays fast with them because members are comparable. */
+    static final class Member implements Comparable<Member> {
         private static final byte[] NO_NAME = {};
 
         double score;
@@ -41,54 +40,41 @@ final class JoinedMembers {
             return array;
         }
 
-        private int compareName(Member other) {
+        @Override
+        public int compareTo(Member other) {
             return Arrays.compareUnsigned(
                     array, offset, offset + size, other.array, other.offset, other.offset + other.size);
         }
 
-        private int compareStored(Member other) {
-            return hash == other.hash ? compareName(other) : Integer.compareUnsigned(hash, other.hash);
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Member member && compareTo(member) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
         }
     }
 
     private final ScratchMemory memory;
     private final List<Member> all;
-    /** So many members are from earlier inputs. */
-    private int earlierCount;
-    /** The members before this index have lesser hashes than the rest of the input. */
-    private int next;
+    private final Map<Member, Member> byName;
 
     JoinedMembers(ScratchMemory memory, int expectedCount) {
         this.memory = memory;
         all = new ArrayList<>(expectedCount);
+        byName = HashMap.newHashMap(expectedCount);
     }
 
     List<Member> all() {
         return all;
     }
 
-    /** Begins a pass over an input. The members of two inputs are two ordered runs, which the sort only merges. */
-    void beginInput() {
-        all.sort(Member::compareStored);
-        earlierCount = all.size();
-        next = 0;
-    }
-
-    /** Finds a member of the input among those of earlier inputs. The hashes of one pass must not descend. */
+    /** It may also find a member that is not {@linkplain #keep kept}. */
     @Nullable
     Member find(Member named) {
-        while (next < earlierCount && Integer.compareUnsigned(all.get(next).hash, named.hash) < 0) {
-            next++;
-        }
-        if (next == earlierCount || all.get(next).hash != named.hash) {
-            return null;
-        }
-        if (all.get(next).compareName(named) == 0) {
-            return all.get(next);
-        }
-        // Clients can choose many names with one hash, and a plain set has those in another order.
-        int index = Collections.binarySearch(all.subList(0, earlierCount), named, Member::compareStored);
-        return index < 0 ? null : all.get(index);
+        return byName.get(named);
     }
 
     /** Adds a copy of a member that it has not. */
@@ -97,6 +83,7 @@ final class JoinedMembers {
         Member added = new Member().set(named.hash, name, 0, name.length);
         added.score = score;
         all.add(added);
+        byName.put(added, added);
     }
 
     /** Keeps either the members that are found or the others. Afterwards none counts as found. */
@@ -110,7 +97,7 @@ final class JoinedMembers {
         PrefixSort.sort(
                 all,
                 member -> PrefixSort.prefixOf(member.score),
-                (a, b) -> a.score < b.score ? -1 : a.score > b.score ? 1 : a.compareName(b));
+                (a, b) -> a.score < b.score ? -1 : a.score > b.score ? 1 : a.compareTo(b));
         return all;
     }
 }
