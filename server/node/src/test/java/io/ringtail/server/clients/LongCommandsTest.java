@@ -345,6 +345,21 @@ final class LongCommandsTest {
             assertThat(client.xinfoGroups("stream")).hasSize(1);
         }
 
+        /** With such a name in the key of each, the members would be enough for a spill. */
+        @Test
+        void aTransactionReadsTheCopyOfASmallSetUnderAVeryLongName() {
+            String copy = "{n}" + "x".repeat(20_000);
+            List<String> members = names(i -> i < 120);
+            client.sadd("{n}small", members.toArray(String[]::new));
+
+            Transaction all = client.multi();
+            all.copy("{n}small", copy, false);
+            all.smembers(copy);
+
+            assertThat(all.exec()).containsExactly(true, Set.copyOf(members));
+            assertThat(client.smembers(copy)).containsExactlyInAnyOrderElementsOf(members);
+        }
+
         @Test
         void aTransactionReadsAndChangesWhatItHasSpilled() {
             Transaction all = client.multi();

@@ -36,6 +36,11 @@ final class StoredElements {
     /** Stores the collection whose header {@link Call#record} is under another key, with its expiry. */
     static void copy(Call call, Key from, Key to) {
         long endMillis = call.record().expireAtMillis();
+        if (!call.record().hasElementsOutside() && !call.record().isPointer()) {
+            // A header has its elements in the order of their arrival, and a spill needs that of their hashes.
+            write(call, to, read(call, from), endMillis);
+            return;
+        }
         StoredElements copy = new StoredElements(call, to, typeOfRead(call));
         OpenCollection source = call.collection();
         boolean ignored = call.open(source, from, copy.type);
