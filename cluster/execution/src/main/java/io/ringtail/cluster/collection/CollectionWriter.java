@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>A small collection is one record: its header holds the elements. It becomes a header and a record for each element
- * when it has more than {@value NodeCollections#HELD_MAX} of them or {@value #HELD_BYTES_MAX} bytes, and stays so until
- * it is deleted. In a cluster that takes several changes: see {@link Growth}. All records of one change have the same
- * version.
+ * when it has more than {@value NodeCollections#HELD_MAX} of them or too many bytes, and stays so until it is deleted.
+ * In a cluster that takes several changes: see {@link Growth}. All records of one change have the same version.
  *
  * <p>Elements are written before their header: whoever has the header of a change has its elements. But the header goes
  * first for an actor none of whose changes counts yet, because nobody counts elements of such an actor, and elements

@@ -31,13 +31,13 @@ public final class DeltaGathering extends Gathering {
 
     /**
      * A delta never changes, and names the one before it. So the copies of the nearest replica, which is mostly this
-     * node, do if none is missing. Only otherwise are the deltas read at the command's level.
+     * node, do if none is missing. Only a gap has the deltas read at the command's level.
      *
      * @param done see {@link #walk}
      */
     void gather(Quorums quorums, @Nullable ConsistencyLevel level, BooleanSupplier isGivenUp, Runnable done) {
         walk(range.start(), quorums, ConsistencyLevel.ONE, isGivenUp, () -> {
-            if (!hasFailed() && range.hasChain()) {
+            if (hasFailed() || range.hasChain()) {
                 done.run();
             } else {
                 range = range.again();

@@ -328,7 +328,7 @@ public final class ReplicaData implements AutoCloseable {
         return read(key, into, part, true);
     }
 
-    /** The same for a slot that is in sync, whose records are neither merged nor compared with those of others. */
+    /** The same for a record that is neither merged nor compared with those of others, as in a slot that is in sync. */
     public boolean readInSync(Key key, Record into, ValuePart part) {
         return read(key, into, part, false);
     }

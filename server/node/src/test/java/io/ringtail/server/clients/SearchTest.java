@@ -61,7 +61,7 @@ class SearchTest {
     void findsKeysFromBeforeTheIndexAndFollowsEachKindOfChange() throws IOException {
         run("HSET d:1 t a n 1", "HSET other t a n 0", "SET d:string a");
         createIndex();
-        run("HSET d:2 t a n 2 more " + "x".repeat(3000));
+        run("HSET d:2 t a n 2 more " + "x".repeat(5000));
         assertThat(keys("@t:{a}")).isEqualTo("[:2, $d:1, $d:2]");
 
         run("HSET d:2 t b", "HINCRBY d:1 n 5", "COPY d:1 d:3", "RENAME other d:0");
