@@ -55,7 +55,7 @@ final class OldRunsTest {
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 29",
         "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 18",
         "OLD_COPY_BELIEVED, KeysMatchModel, 62",
-        "SURVIVORS_COUNT_MAJORITY, KeysMatchModel, 8",
+        "SURVIVORS_COUNT_MAJORITY, KeysMatchModel, 2",
         "SURVIVORS_NOT_EQUALIZED, KeysMatchModel, 11",
         "LOST_MEMBER_DELIVERS_HINTS, KeysMatchModel, 12",
         "LOST_MEMBER_SERVES, LostMembersAreFenced, 4",

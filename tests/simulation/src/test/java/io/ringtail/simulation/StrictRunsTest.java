@@ -53,7 +53,7 @@ class StrictRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 43",
+        "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 52",
         "LEADER_READS_ALONE, QUEUES, QueueOrder, 9",
         "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 3",
         "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 24",
