@@ -29,6 +29,9 @@ public final class Pointer {
     /** A collection that is larger when it outgrows the count stays under its name. It gets an inode when it is copied. */
     static final int MOVED_BYTES_MAX = 4 << 20;
 
+    /** The limits of names lie within this part of the common limit. */
+    private static final int SPREAD_SHARE = 8;
+
     /** The first number that is tried for an inode changes about once a minute. */
     private static final int MINUTE_SHIFT = 16;
 
@@ -119,10 +122,16 @@ public final class Pointer {
         overlay.followed.set(name, bytes);
     }
 
-    /** Whether a command that takes a collection from one count to another is to move it into an inode. */
+    /**
+     * Whether a command that takes a collection from one count to another is to move it into an inode. A move copies
+     * all elements, and collections often grow in step. So each name has a somewhat lower limit of its own, and few move
+     * at once. The common limit is for those that have passed their own without a move.
+     */
     boolean isDue(Key at, long countBefore, long count) {
         int countMax = elements.node.countWithoutInodeMax();
-        return countBefore <= countMax && count > countMax && !isSet() && elements.inodes.mayCreate(at);
+        int ownMax = countMax - Math.floorMod(at.token(), countMax / SPREAD_SHARE + 1);
+        boolean passes = (countBefore <= ownMax && count > ownMax) || (countBefore <= countMax && count > countMax);
+        return passes && !isSet() && elements.inodes.mayCreate(at);
     }
 
     /**

@@ -135,6 +135,29 @@ final class InodesTest {
         }
     }
 
+    @Test
+    void collectionsThatGrowInStepMoveAtDifferentTimes(@TempDir Path directory) throws IOException {
+        List<String> names =
+                IntStream.range(0, 24).mapToObj(i -> "{" + i + "}set").toList();
+        int step = 32;
+        try (LocalCluster node = LocalCluster.start(directory, 1, "warm-up-max", "0");
+                RespSocket client = new RespSocket(node.port(0))) {
+            long movedCount = 0;
+            for (int count = 0; count <= BulkWrites.LONG_COUNT; count += step) {
+                long before = movedCount;
+                movedCount = 0;
+                for (String name : names) {
+                    assertThat(client.ask(Type.SET.adding(name, count, count + step)))
+                            .isEqualTo(":" + step);
+                    Key key = new Key().set(0, name.getBytes(StandardCharsets.UTF_8));
+                    movedCount += read(node.store(0), key).isPointer() ? 1 : 0;
+                }
+                assertThat(movedCount - before).as("moves behind " + count).isLessThan(names.size() / 3);
+            }
+            assertThat(movedCount).isEqualTo(names.size());
+        }
+    }
+
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     abstract static class Cases {
         private final int nodes;
