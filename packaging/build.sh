@@ -23,7 +23,7 @@ build() {
   if [[ $1 == server ]]; then
     [[ -s $cache ]] || { say "the JVM learns the classes, so that later starts are faster ..."; learn_classes; }
   elif [[ ! -e ${image:-$target}/trained ]]; then
-    say "the JVM learns from a cluster under load, so that servers warm up faster; this takes two to three minutes ..."
+    say "the JVM learns the classes of a cluster under load, so that servers start faster; this takes a minute or two ..."
     train
     touch "${image:-$target}/trained"
   fi

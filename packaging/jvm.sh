@@ -23,14 +23,12 @@ shared_flags+=(-XX:TargetSurvivorRatio=10)
 shared_flags+=(-XX:-ShrinkHeapInSteps)
 # Else the classes that the first minutes load cause a full collection, which stops all clients for 60 ms.
 shared_flags+=(-XX:MetaspaceSize=128m)
-# The optimizing compiler inlines less. It needs far less time then, so that a node is fast much sooner.
-shared_flags+=(-XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5)
-# With trained profiles the JVM would optimize most methods with a loop twice: once more for calls that are under way. Only a very long loop gains by that.
-shared_flags+=(-XX:Tier2BackedgeNotifyFreqLog=21)
+# The optimizing compiler inlines less than by default. The code is about as fast, and is ready much sooner.
+shared_flags+=(-XX:InlineSmallCode=1000 -XX:FreqInlineSize=150 -XX:LoopOptsCount=5)
 # So few rounds of loop optimization give vector instructions only to a loop that is compiled alone. Distances of vectors take several times as long without them.
 shared_flags+=(-XX:CompileCommand=quiet -XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::{addProducts,addSquaredDifferences})
-# A single node has much less to compile, and can afford more. The cache knows which ways the code of a cluster goes, so a single node would be compiled for the wrong ones.
-single_node_flags=(-XX:InlineSmallCode=1000 -XX:MaxInlineLevel=15 -XX:FreqInlineSize=150 -XX:-AOTReplayTraining)
+# The cache holds no profiles. Code that is compiled for every branch of the training run stays slower than code for the branches that the clients take.
+shared_flags+=(-XX:-AOTRecordTraining -XX:-AOTReplayTraining)
 # Smaller objects leave more of the processor's caches to the data.
 shared_flags+=(-XX:+UseCompactObjectHeaders)
 # The C library keeps what the compilers have freed, until it is asked for it. The JVM can ask only glibc, and would warn elsewhere.
@@ -172,17 +170,6 @@ use_cache() {
   [[ ! -s $cache ]] || flags+=("-XX:AOTCache=$cache" -Xlog:aot=off -Xlog:cds=off)
 }
 
-# Whether the words of a command line, or a file that they name, have the setting join. The first node of a cluster may have only the option --node-port.
-expects_peers() {
-  local word
-  for word in "$@"; do
-    [[ ${word,,} != --join* && ${word,,} != --node-port* ]] || return 0
-    word=${word#--config=}
-    [[ ! -f $word ]] || ! grep -qsiaE '^[[:blank:]]*join[[:blank:]]' -- "$word" || return 0
-  done
-  return 1
-}
-
 # Finds the options $1 followed by RINGTAIL_JAVA_OPTS. If those name another collector, the Serial collector and its tuning are left out: the JVM refuses two collectors,
 # and a fixed young generation would keep the others from meeting their goals for pauses.
 with_given_options() {
@@ -206,7 +193,6 @@ run() {
   options=$reply
   heap_flags "$@"
   options+=" $reply ${shared_flags[*]}"
-  [[ ${1:-} != server ]] || expects_peers "$@" || options+=" ${single_node_flags[*]}"
   with_given_options "$options"
   read -r -a flags <<< "$reply"
   [[ -z $handover ]] || flags+=(-Dringtail.handover=true)

@@ -18,18 +18,6 @@ listening_port() {
   sed -n 's/^ *listening .*, port \([0-9]*\).*/\1/p' "$1" | head -n 1
 }
 
-# Has a node's cluster go from epoch to epoch, each of which meets some requests of the one before. Hot code would be thrown away otherwise when they do for the first time.
-change_epochs() {
-  local connection reply change
-  exec {connection}<> "/dev/tcp/127.0.0.1/$1" || return 0
-  for ((change = 0; change < 20; change++)); do
-    printf 'RT.KEYSPACE SET passing: read-consistency ONE\r\nRT.KEYSPACE DEL passing:\r\n' >&"$connection"
-    read -r -t 5 -u "$connection" reply && read -r -t 5 -u "$connection" reply || break
-  done
-  echo "the last change of epochs was answered by ${reply:-nothing}"
-  exec {connection}>&-
-}
-
 # Makes the cache from what a JVM with the options $@ has recorded in the file $recorded. The cache gets its name when it is whole, because a server may be starting now.
 make_cache() {
   class_path
@@ -73,8 +61,8 @@ have_answered() (
   cat <&"$connection"
 )
 
-# Has a node live through what happens in a cluster, so that the JVM learns which classes a server needs, which of its code is hot, and which ways it goes. Later ones start and
-# warm up faster, and have less to compile anew when a node joins or leaves. Not needed to run.
+# Has a node live through what happens in a cluster, so that the JVM learns which classes a server needs. Later ones start faster, and do not stop to load classes when a
+# node joins or leaves. Not needed to run.
 train() {
   local data log flags port pid waited
   jvm_flags
@@ -96,11 +84,10 @@ train() {
   if port=$(free_ports 4) && "${cluster[@]}" up --dir "$data" --nodes 3 --port "$port" -- --memory-limit 64mb > "$log" 2>&1; then
     {
       "${cluster[@]}" restart 1 --dir "$data" --java-option=-XX:AOTMode=record "--java-option=-XX:AOTConfiguration=$recorded"
-      "${bench[@]}" train --ports "$port,$((port + 1)),$((port + 2))" --rounds 4 --seconds 1 || true
+      "${bench[@]}" train --ports "$port,$((port + 1)),$((port + 2))" || true
       # Each in turn writes and reads, so that there is some of both whatever the cluster is at.
       "${load[@]}" --port "$port" --pipeline 1,1,1,1,1,1,1 --seconds 2 &
       "${load[@]}" --port "$((port + 1))" --pipeline 1,1,1,1 --seconds 3.3 &
-      change_epochs "$port"
       "${cluster[@]}" add --dir "$data"
       "${cluster[@]}" settle --dir "$data"
       "${cluster[@]}" remove 4 --dir "$data"

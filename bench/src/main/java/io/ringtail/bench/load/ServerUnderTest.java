@@ -39,24 +39,16 @@ public final class ServerUnderTest implements Closeable {
             "-XX:TargetSurvivorRatio=10",
             "-XX:-ShrinkHeapInSteps",
             "-XX:MetaspaceSize=128m",
-            "-XX:InlineSmallCode=500",
-            "-XX:MaxInlineLevel=5",
-            "-XX:FreqInlineSize=80",
+            "-XX:InlineSmallCode=1000",
+            "-XX:FreqInlineSize=150",
             "-XX:LoopOptsCount=5",
-            "-XX:Tier2BackedgeNotifyFreqLog=21",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTReplayTraining",
             "-XX:CompileCommand=quiet",
             "-XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::addProducts",
             "-XX:CompileCommand=dontinline,io.ringtail.search.vector.DistanceKernel::addSquaredDifferences",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError");
-
-    /** What it adds for a node that expects no peers. */
-    private static final List<String> SINGLE_NODE_FLAGS = List.of(
-            "-XX:InlineSmallCode=1000",
-            "-XX:MaxInlineLevel=15",
-            "-XX:FreqInlineSize=150",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-AOTReplayTraining");
 
     private static final long START_LIMIT_NANOS = 60_000_000_000L;
     private static final int ANSWER_LIMIT_MILLIS = 20_000;
@@ -125,9 +117,6 @@ public final class ServerUnderTest implements Closeable {
                     || option.startsWith("-Xlog:cds=")) {
                 usual.add(option);
             }
-        }
-        if (!options.contains("--join") && !options.contains("--node-port")) {
-            usual.addAll(SINGLE_NODE_FLAGS);
         }
         String ofEnvironment = System.getenv().getOrDefault("RINGTAIL_JAVA_OPTS", "");
         List<String> ofAll = CollectorOptions.combine(usual, words(ofEnvironment));

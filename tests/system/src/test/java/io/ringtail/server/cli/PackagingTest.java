@@ -57,18 +57,9 @@ class PackagingTest {
         String lib = program.resolve("lib").toString();
         assertThat(output(List.of(link.toString(), "server", "--memory-limit", "1gb", "--rack", "a b")).lines())
                 .startsWith("-Dfirst=1", "-Dsecond=2")
-                .contains("-Xmx704m", "-XX:AOTCache=" + lib + "/ringtail.aot")
+                .contains("-Xmx704m", "-XX:AOTCache=" + lib + "/ringtail.aot", "-XX:-AOTReplayTraining")
                 .endsWith("-cp", lib + "/ringtail-server-1.jar:" + lib + "/a.jar", "io.ringtail.server.cli.Main",
                         "server", "--memory-limit", "1gb", "--rack", "a b");
-
-        String withoutProfiles = "-XX:-AOTReplayTraining";
-        Path member = Files.writeString(directory.resolve("member.conf"), "port 1\njoin 10.0.0.1:16379\n");
-        Path single = PACKAGING.resolve("ringtail.conf");
-        assertThat(output(List.of(link.toString(), "server", single.toString()))).contains(withoutProfiles);
-        for (String naming :
-                List.of(member.toString(), "--config=" + member, "--join=10.0.0.1:16379", "--node-port=1")) {
-            assertThat(output(List.of(link.toString(), "server", naming))).doesNotContain(withoutProfiles);
-        }
     }
 
     @Test
