@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The load under which the build records what a JVM has to compile: every type, transactions, scripts and waiting
+ * The load under which the build records which classes a JVM has to load: every type, transactions, scripts and waiting
  * clients, at all nodes of a cluster. It measures nothing.
  */
 @Command(name = "train", hidden = true, description = "Sends all kinds of work to servers on this machine.")

@@ -302,7 +302,8 @@ final class StampRulesTest {
             return stage.ask(B, "BITOP OR " + keys.get(0) + " " + keys.get(1));
         });
         assertThat(reply).isEqualTo("1");
-        assertThat(sent).contains(READ).doesNotContain(CONFIRM);
+        // It learns that it is behind only with the locks, and has no stamp confirmed from then on.
+        assertThat(sent).contains(READ).containsOnlyOnce(CONFIRM);
     }
 
     /** A lends the locks to itself, so only the others can tell it of the write. */

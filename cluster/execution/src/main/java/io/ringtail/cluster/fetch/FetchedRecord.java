@@ -23,6 +23,7 @@ public final class FetchedRecord {
     /** In place of a causal {@link #record}, which takes a kilobyte if decoded. A command may fetch very many. */
     private byte @Nullable [] encoded;
 
+    private @Nullable SyncedRead earlyRead;
     private boolean isAwaited;
     private boolean isAhead;
     private boolean isSkipped;
@@ -39,6 +40,7 @@ public final class FetchedRecord {
     void await(Key wanted) {
         key.setEncoded(wanted.bytes(), 0, wanted.size());
         encoded = null;
+        earlyRead = null;
         isAwaited = true;
         isAhead = false;
         isSkipped = false;
@@ -80,8 +82,21 @@ public final class FetchedRecord {
         hasChanged = isDifferent;
     }
 
+    /** Keeps what the job has read before it had the lock of the key. */
+    void keepEarlyRead(@Nullable SyncedRead read) {
+        earlyRead = read;
+    }
+
+    @Nullable
+    SyncedRead takeEarlyRead() {
+        SyncedRead taken = earlyRead;
+        earlyRead = null;
+        return taken;
+    }
+
     void dropLargeValue() {
         encoded = null;
+        earlyRead = null;
         if (record.size() > KEPT_VALUE_BYTES) {
             record = new Record();
         }

@@ -98,6 +98,10 @@ public final class Fetcher {
         place(client, count, resume);
         add(client.fetched, keys, reads ? count : 0);
         client.locks.reset(null);
+        // A job that has been refused a lock waits for another holder, which will change the slot.
+        if (client.isLed() && !client.findings().has(Finding.AWAITS_LOCKS)) {
+            fetches.readBeforeLoan(client);
+        }
         return () -> {
             if (askLocked(client)) {
                 resume.run();

@@ -1,5 +1,6 @@
 package io.ringtail.cluster.fetch;
 
+import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.Digest;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
@@ -9,6 +10,7 @@ import io.ringtail.cluster.quorum.RequestTrace;
 import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
+import io.ringtail.cluster.stamp.Stamp;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Loop;
 import io.ringtail.engine.record.Key;
@@ -174,8 +176,7 @@ final class QuorumFetches {
                 && !client.pending.mayLackWrite(key)
                 && shards.isPlain(key, client.recordLevel(), false)
                 && peers.isReplicaOf(shards.ring, key)
-                && shards.stamps.of(key) instanceof SlotStamp stamp
-                && stamp.readableCount() != SlotStamp.NOT_IN_SYNC;
+                && !stampOf(key).isNone();
         if (!isInSync) {
             return false;
         }
@@ -191,7 +192,8 @@ final class QuorumFetches {
                 answered(client, entry, record, null);
             }
         };
-        if (confirmSynced(client, key, uncounted, new ReadGroup(), told)) {
+        if (tryReadSynced(client, key, uncounted) instanceof SyncedRead read) {
+            read.whenDone(told);
             return true;
         }
         Key own = new Key().setEncoded(key.bytes(), 0, key.size());
@@ -199,7 +201,9 @@ final class QuorumFetches {
             quorums.loadWaiting(own, uncounted);
             loop.execute(() -> {
                 quorums.beginTurn();
-                if (!confirmSynced(client, own, uncounted, new ReadGroup(), told)) {
+                if (tryReadSynced(client, own, uncounted) instanceof SyncedRead read) {
+                    read.whenDone(told);
+                } else {
                     told.accept(null);
                 }
             });
@@ -207,54 +211,81 @@ final class QuorumFetches {
     }
 
     /**
-     * The same for a job that has borrowed the lock, and a small record in memory. Nobody else proposes for the slot
-     * meanwhile, so the confirmed stamp holds for the elements of the key too.
+     * Reads the few records of a job that is asking for its locks, so that locks and confirmations share one round
+     * trip. {@link #readUnderLoan} keeps the records of slots that have not changed when the locks are there.
+     */
+    void readBeforeLoan(ClientState client) {
+        Fetched of = client.fetched;
+        for (int i = 0; of.count() <= FEW_KEYS && i < of.count(); i++) {
+            FetchedRecord entry = of.entry(i);
+            if (mayReadForLoan(client, entry.key) && !stampOf(entry.key).isNone()) {
+                entry.keepEarlyRead(tryReadSynced(client, entry.key, ofLoan));
+            }
+        }
+    }
+
+    /**
+     * {@link #readSynced} for a job that has borrowed the lock, and a small record in memory. Nobody else proposes for
+     * the slot meanwhile, so the confirmed stamp holds for the elements of the key too.
      */
     private boolean readUnderLoan(ClientState client, FetchedRecord entry) {
-        if (!(client.locks.borrowed() instanceof LockGrants borrowed)
-                || client.trace() != null
-                || client.findings().missedPages() > 0) {
-            return false;
-        }
         Key key = entry.key;
-        Shards shards = peers.local().shards();
-        boolean isInSync = borrowed.isInSync(key, shards)
-                && !client.pending.mayLackWrite(key)
-                && shards.ignoresWeakWrites(key, client.fetchLevel(), false);
-        if (!isInSync) {
+        if (!(client.locks.borrowed() instanceof LockGrants borrowed)
+                || !borrowed.isInSync(key, peers.local().shards())
+                || !mayReadForLoan(client, key)) {
             return false;
         }
-        ReadGroup group = new ReadGroup();
+        SyncedRead early = entry.takeEarlyRead();
+        boolean isEarly = early != null
+                && !early.stamp().isNone()
+                && (early.stamp().equals(stampOf(key)) || peers.local().has(Flaw.READ_BEFORE_LOAN_KEPT));
+        SyncedRead read = isEarly ? early : tryReadSynced(client, key, ofLoan);
+        if (read == null) {
+            return false;
+        }
         int number = client.fetched.number();
-        return confirmSynced(client, key, ofLoan, group, record -> {
-            if (client.fetched.number() == number && record == null) {
-                read(client, entry, false, loop.nanoTime());
-            } else if (client.fetched.number() == number && record != null) {
-                if (group.isByStamps() && !key.hasSubkey()) {
+        read.whenDone(record -> {
+            if (client.fetched.number() != number) {
+                return;
+            }
+            if (record != null) {
+                if (read.confirmation().isByStamps() && !key.hasSubkey()) {
                     borrowed.confirm(key);
                 }
                 answered(client, entry, record, null);
+            } else if (!isEarly || !readUnderLoan(client, entry)) {
+                read(client, entry, false, loop.nanoTime());
             }
         });
+        return true;
     }
 
-    /** Returns false if the record is not at hand, or nobody can confirm it. */
-    private boolean confirmSynced(
-            ClientState client, Key key, ValuePart most, ReadGroup group, Consumer<@Nullable Record> told) {
+    private boolean mayReadForLoan(ClientState client, Key key) {
+        return client.trace() == null
+                && client.findings().missedPages() == 0
+                && !client.pending.mayLackWrite(key)
+                && peers.local().shards().ignoresWeakWrites(key, client.fetchLevel(), false);
+    }
+
+    private Stamp stampOf(Key key) {
+        return peers.local().shards().stamps.of(key) instanceof SlotStamp slot ? slot.current() : Stamp.NONE;
+    }
+
+    /** Returns null if the record is not at hand, or nobody can confirm it. */
+    private @Nullable SyncedRead tryReadSynced(ClientState client, Key key, ValuePart most) {
+        Stamp stamp = stampOf(key);
         Record record = new Record();
+        ReadGroup group = new ReadGroup();
         try {
-            if (!quorums.readHere(key, client.recordLevel(), record, most, group, 0)
-                    || record.isPart()
-                    || (most == ofLoan && record.size() > LOAN_BYTES_MAX)
-                    || group.isDone()) {
-                return false;
-            }
+            boolean isAsked = quorums.readHere(key, client.recordLevel(), record, most, group, 0)
+                    && !record.isPart()
+                    && (most != ofLoan || record.size() <= LOAN_BYTES_MAX)
+                    && !group.isDone();
+            return isAsked ? new SyncedRead(record, stamp, group) : null;
         } catch (UncheckedIOException e) {
             // The quorum read meets the damage too, and asks another replica.
-            return false;
+            return null;
         }
-        group.whenDone(() -> told.accept(group.isDoubtful() ? null : record));
-        return true;
     }
 
     private void read(ClientState client, FetchedRecord entry, boolean versionsOnly, long nowNanos) {

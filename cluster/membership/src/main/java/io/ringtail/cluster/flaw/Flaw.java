@@ -161,6 +161,9 @@ public enum Flaw {
     /** A leader reads its own store although that lacks the entry of a borrower. */
     LOAN_KEEPS_TRUST,
 
+    /** A borrower keeps a record that it has read before it had the lock, although the slot has changed since. */
+    READ_BEFORE_LOAN_KEPT,
+
     /** A record that comes in no proposal leaves its slot in sync. */
     STRAY_KEEPS_SYNC,
     /** A replica that has taken a clearing keeps the stamp of those that have not. */

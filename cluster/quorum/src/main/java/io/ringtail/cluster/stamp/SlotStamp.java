@@ -181,6 +181,11 @@ public final class SlotStamp {
         return readableCount;
     }
 
+    /** The stamp at which the slot is in sync, or {@link Stamp#NONE}. */
+    public synchronized Stamp current() {
+        return readableCount == NOT_IN_SYNC ? Stamp.NONE : new Stamp(base, readableCount);
+    }
+
     /** Whether the slot is in sync at the stamp just before another. */
     public synchronized boolean precedes(Stamp next) {
         return !next.isNone() && base == next.base() && readableCount == next.count() - 1;
