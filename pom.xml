@@ -102,7 +102,7 @@
     <ringtail.test.language>en</ringtail.test.language>
     <!-- Only the search for new inputs needs Jazzer to instrument classes, which slows every later test in its JVM. -->
     <jazzer.hooks>false</jazzer.hooks>
-    <!-- All options of a JVM for tests. The limits of inlining are the launcher's: the second compiler needs less time with them. -->
+    <!-- All options of a JVM for tests. The limits of inlining are low: the second compiler needs less time with them. -->
     <ringtail.test.options>${ringtail.jvm.flags} ${ringtail.test.jvm.flags} -Duser.language=${ringtail.test.language} -Djazzer.hooks=${jazzer.hooks} -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:LoopOptsCount=5 -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xmx2g -XX:+EnableDynamicAgentLoading</ringtail.test.options>
     <!-- Whether a module's tests have no real timeouts. The pool gives them the time that the others leave. -->
     <ringtail.test.simulated>false</ringtail.test.simulated>

@@ -64,9 +64,7 @@ final class ReadsBeforeLoanTest {
             List<String> keys = stage.keysLedBy(A);
             assertThat(stage.ask(A, "INCR " + keys.get(0))).isEqualTo("1");
             stage.awaitSync();
-            stage.cut(B, A, true);
-            // After this read B has its reads confirmed by the third node.
-            assertThat(stage.ask(B, "GET " + keys.get(2))).isEqualTo("nil");
+            holdUpRequestsOfB(stage, keys.get(2));
 
             CompletableFuture<String> renamed = stage.send(B, "RENAME " + keys.get(0) + " " + keys.get(1));
             stage.pass(10);
@@ -77,6 +75,63 @@ final class ReadsBeforeLoanTest {
 
             assertThat(renamed).isCompletedWithValue("OK");
             return stage.ask(A, "GET " + keys.get(1));
+        }
+    }
+
+    /** What B sends to A waits. A read that meets this has C confirm the later ones. */
+    private static void holdUpRequestsOfB(Stage stage, String unusedKey) {
+        stage.cut(B, A, true);
+        assertThat(stage.ask(B, "GET " + unusedKey)).isEqualTo("nil");
+    }
+
+    @Test
+    void aReadThatAWriteHasOvertakenLeavesTheStampFitForTheElements() {
+        try (Stage stage = new Stage(Set.of())) {
+            List<String> keys = stage.keysLedBy(A);
+            assertThat(stage.ask(A, "SADD " + keys.get(0) + " a b c d e f g h i"))
+                    .isEqualTo("9");
+            stage.awaitSync();
+            holdUpRequestsOfB(stage, keys.get(2));
+            stage.cut(A, B, true);
+            assertThat(stage.ask(A, "SADD " + keys.get(0) + " j")).isEqualTo("1");
+
+            // Nothing tells beforehand which elements a script reads.
+            String script = "return(redis.call('SMOVE',KEYS[1],KEYS[2],'a'))";
+            CompletableFuture<String> moved = stage.send(B, "EVAL " + script + " 2 " + keys.get(0) + " " + keys.get(1));
+            stage.pass(2);
+            List<MessageType> sent = new ArrayList<>();
+            stage.lose((from, _, type) -> from == B && !sent.add(type));
+            stage.cut(A, B, false);
+            stage.cut(B, A, false);
+            stage.passUntil(moved::isDone);
+
+            assertThat(moved).isCompletedWithValue("1");
+            assertThat(sent)
+                    .as("for the read that was held up, and for the keys")
+                    .filteredOn(CONFIRM::equals)
+                    .hasSize(2);
+            assertThat(sent).doesNotContain(READ);
+        }
+    }
+
+    @Test
+    void aLostConfirmationIsAskedForAgainUnderTheLocks() {
+        try (Stage stage = new Stage(Set.of())) {
+            List<String> keys = stage.keysLedBy(A);
+            assertThat(stage.ask(A, "INCR " + keys.get(0))).isEqualTo("1");
+            stage.awaitSync();
+            List<MessageType> sent = new ArrayList<>();
+            stage.lose((from, _, type) -> {
+                boolean isFirstConfirmation = type == CONFIRM && !sent.contains(CONFIRM);
+                return from == B && sent.add(type) && isFirstConfirmation;
+            });
+
+            assertThat(stage.ask(B, "RENAME " + keys.get(0) + " " + keys.get(1)))
+                    .isEqualTo("OK");
+
+            assertThat(sent).filteredOn(CONFIRM::equals).hasSize(2);
+            assertThat(sent).doesNotContain(READ);
+            assertThat(stage.ask(A, "GET " + keys.get(1))).isEqualTo("1");
         }
     }
 }

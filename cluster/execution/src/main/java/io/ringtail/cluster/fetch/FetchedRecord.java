@@ -23,7 +23,7 @@ public final class FetchedRecord {
     /** In place of a causal {@link #record}, which takes a kilobyte if decoded. A command may fetch very many. */
     private byte @Nullable [] encoded;
 
-    private @Nullable SyncedRead earlyRead;
+    private SyncedRead.@Nullable Early earlyRead;
     private boolean isAwaited;
     private boolean isAhead;
     private boolean isSkipped;
@@ -82,14 +82,12 @@ public final class FetchedRecord {
         hasChanged = isDifferent;
     }
 
-    /** Keeps what the job has read before it had the lock of the key. */
-    void keepEarlyRead(@Nullable SyncedRead read) {
+    void keepEarlyRead(SyncedRead.Early read) {
         earlyRead = read;
     }
 
-    @Nullable
-    SyncedRead takeEarlyRead() {
-        SyncedRead taken = earlyRead;
+    SyncedRead.@Nullable Early takeEarlyRead() {
+        SyncedRead.Early taken = earlyRead;
         earlyRead = null;
         return taken;
     }

@@ -40,7 +40,7 @@ final class QuorumFetches {
     /** A job may have very many keys, and their records are counted only when they are confirmed. */
     private static final int LOAN_BYTES_MAX = 2 * ReadListener.KEPT_BYTES;
 
-    /** A job that needs only the versions of more keys would hold too many values in vain. */
+    /** A job with more keys would hold too many values in vain, if it needs only their versions or has no locks yet. */
     private static final int FEW_KEYS = 16;
 
     /** Larger values are counted toward the clients' memory, which the quorum read does. */
@@ -176,7 +176,8 @@ final class QuorumFetches {
                 && !client.pending.mayLackWrite(key)
                 && shards.isPlain(key, client.recordLevel(), false)
                 && peers.isReplicaOf(shards.ring, key)
-                && !stampOf(key).isNone();
+                && shards.stamps.of(key) instanceof SlotStamp stamp
+                && stamp.readableCount() != SlotStamp.NOT_IN_SYNC;
         if (!isInSync) {
             return false;
         }
@@ -192,7 +193,7 @@ final class QuorumFetches {
                 answered(client, entry, record, null);
             }
         };
-        if (tryReadSynced(client, key, uncounted) instanceof SyncedRead read) {
+        if (tryReadSynced(client, key, uncounted, new ReadGroup()) instanceof SyncedRead read) {
             read.whenDone(told);
             return true;
         }
@@ -201,7 +202,7 @@ final class QuorumFetches {
             quorums.loadWaiting(own, uncounted);
             loop.execute(() -> {
                 quorums.beginTurn();
-                if (tryReadSynced(client, own, uncounted) instanceof SyncedRead read) {
+                if (tryReadSynced(client, own, uncounted, new ReadGroup()) instanceof SyncedRead read) {
                     read.whenDone(told);
                 } else {
                     told.accept(null);
@@ -218,8 +219,10 @@ final class QuorumFetches {
         Fetched of = client.fetched;
         for (int i = 0; of.count() <= FEW_KEYS && i < of.count(); i++) {
             FetchedRecord entry = of.entry(i);
-            if (mayReadForLoan(client, entry.key) && !stampOf(entry.key).isNone()) {
-                entry.keepEarlyRead(tryReadSynced(client, entry.key, ofLoan));
+            Stamp stamp = mayReadForLoan(client, entry.key) ? stampOf(entry.key) : Stamp.NONE;
+            if (!stamp.isNone()
+                    && tryReadSynced(client, entry.key, ofLoan, ReadGroup.beforeLock()) instanceof SyncedRead read) {
+                entry.keepEarlyRead(new SyncedRead.Early(read, stamp));
             }
         }
     }
@@ -235,11 +238,8 @@ final class QuorumFetches {
                 || !mayReadForLoan(client, key)) {
             return false;
         }
-        SyncedRead early = entry.takeEarlyRead();
-        boolean isEarly = early != null
-                && !early.stamp().isNone()
-                && (early.stamp().equals(stampOf(key)) || peers.local().has(Flaw.READ_BEFORE_LOAN_KEPT));
-        SyncedRead read = isEarly ? early : tryReadSynced(client, key, ofLoan);
+        SyncedRead early = takeEarlyRead(entry);
+        SyncedRead read = early != null ? early : tryReadSynced(client, key, ofLoan, new ReadGroup());
         if (read == null) {
             return false;
         }
@@ -253,11 +253,19 @@ final class QuorumFetches {
                     borrowed.confirm(key);
                 }
                 answered(client, entry, record, null);
-            } else if (!isEarly || !readUnderLoan(client, entry)) {
+            } else if (early == null || !readUnderLoan(client, entry)) {
                 read(client, entry, false, loop.nanoTime());
             }
         });
         return true;
+    }
+
+    /** Returns null if the job has not read the record before, or if the slot has changed since. */
+    private @Nullable SyncedRead takeEarlyRead(FetchedRecord entry) {
+        return entry.takeEarlyRead() instanceof SyncedRead.Early(SyncedRead read, Stamp stamp)
+                        && (stamp.equals(stampOf(entry.key)) || peers.local().has(Flaw.READ_BEFORE_LOAN_KEPT))
+                ? read
+                : null;
     }
 
     private boolean mayReadForLoan(ClientState client, Key key) {
@@ -272,16 +280,14 @@ final class QuorumFetches {
     }
 
     /** Returns null if the record is not at hand, or nobody can confirm it. */
-    private @Nullable SyncedRead tryReadSynced(ClientState client, Key key, ValuePart most) {
-        Stamp stamp = stampOf(key);
+    private @Nullable SyncedRead tryReadSynced(ClientState client, Key key, ValuePart most, ReadGroup group) {
         Record record = new Record();
-        ReadGroup group = new ReadGroup();
         try {
             boolean isAsked = quorums.readHere(key, client.recordLevel(), record, most, group, 0)
                     && !record.isPart()
                     && (most != ofLoan || record.size() <= LOAN_BYTES_MAX)
                     && !group.isDone();
-            return isAsked ? new SyncedRead(record, stamp, group) : null;
+            return isAsked ? new SyncedRead(record, group) : null;
         } catch (UncheckedIOException e) {
             // The quorum read meets the damage too, and asks another replica.
             return null;

@@ -95,6 +95,10 @@ final class AwaitingReads {
         return Math.max(0, end - before);
     }
 
+    ReadGroup nextGroup() {
+        return groups[run];
+    }
+
     /** Of the key of the next read to be told. */
     long nextToken() {
         return groups[run].token(firstReads[run] + told - start(run));

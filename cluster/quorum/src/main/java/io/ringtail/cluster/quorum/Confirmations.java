@@ -286,8 +286,11 @@ final class Confirmations {
                     throw new MalformedMessageException("a version that differs is named out of order");
                 }
                 confirmBefore(at);
-                // A slot that other clients keep writing fares better by its keys, until the doubt is cleared.
-                node.data().stamps().layout().forEachOf(HashSlot.ofToken(reads.nextToken()), SlotStamp::doubt);
+                // A slot that other clients keep writing fares better by its keys, until the doubt is cleared. A lock
+                // keeps those clients out, and its holder needs the stamp.
+                if (!reads.nextGroup().isBeforeLock()) {
+                    node.data().stamps().layout().forEachOf(HashSlot.ofToken(reads.nextToken()), SlotStamp::doubt);
+                }
                 doubt(ReadGroup::doubted);
             }
             // The count of unknown bases is left out if it is 0.

@@ -23,6 +23,12 @@ public final class ReadGroup {
     /** A group is not used again, so that each step costs an array: pipelines have few requests or many. */
     private static final int GROWTH = 4;
 
+    private enum Reader {
+        FETCH,
+        CLIENT,
+        BEFORE_LOCK
+    }
+
     private int[] replyIndexes = new int[GROWTH];
     private long[] tokens = new long[GROWTH];
     private boolean[] doubtful = new boolean[GROWTH];
@@ -34,25 +40,34 @@ public final class ReadGroup {
     private boolean hasUnanswered;
     private boolean hasLate;
     private boolean isByStamps = true;
-    private final boolean isOfClient;
+    private final Reader reader;
     private @Nullable Runnable whenDone;
 
     /** For reads that go to a quorum if they are doubtful. */
     public ReadGroup() {
-        this(false);
+        this(Reader.FETCH);
     }
 
-    private ReadGroup(boolean isOfClient) {
-        this.isOfClient = isOfClient;
+    private ReadGroup(Reader reader) {
+        this.reader = reader;
     }
 
     /** For a client's reads, which may be shown again if a write has overtaken them. */
     public static ReadGroup ofClient() {
-        return new ReadGroup(true);
+        return new ReadGroup(Reader.CLIENT);
+    }
+
+    /** For reads that are made again under the lock of their slot if they are doubtful. */
+    public static ReadGroup beforeLock() {
+        return new ReadGroup(Reader.BEFORE_LOCK);
+    }
+
+    boolean isBeforeLock() {
+        return reader == Reader.BEFORE_LOCK;
     }
 
     boolean isOfClient() {
-        return isOfClient;
+        return reader == Reader.CLIENT;
     }
 
     /** Adds a read; its number in the group. */
