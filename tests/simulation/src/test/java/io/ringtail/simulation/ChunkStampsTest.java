@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.engine.record.Key;
@@ -31,7 +32,8 @@ final class ChunkStampsTest {
 
             assertThat(stage.ask(1, "SUNIONSTORE " + keys.get(1) + " " + keys.get(0)))
                     .isEqualTo("100");
-            stage.pass(5);
+            SlotLocks locks = stage.node(0).leadership().local.locks;
+            stage.passUntil(() -> !locks.isHeldAlone(source.slot()) && !locks.isHeldAlone(target.slot()));
 
             assertThat(source.isStill(sourceBase)).as("source").isTrue();
             assertThat(target.isStill(targetBase)).as("target").isFalse();
