@@ -89,7 +89,14 @@ final class ByteSource {
             return varlongByBytes();
         }
         at += last + 1;
-        return Long.compress(word & (lastBytes ^ (lastBytes - 1)), ~CONTINUATION_BITS);
+        return joinSevenBitGroups(word & (lastBytes ^ (lastBytes - 1)));
+    }
+
+    /** {@link Long#compress} would do, but it takes hundreds of cycles on older AMD processors and on most of ARM. */
+    private static long joinSevenBitGroups(long bytes) {
+        long pairs = (bytes & 0x007F007F007F007FL) | (bytes & 0x7F007F007F007F00L) >>> 1;
+        long halves = (pairs & 0x00003FFF00003FFFL) | (pairs & 0x3FFF00003FFF0000L) >>> 2;
+        return (halves & 0x000000000FFFFFFFL) | (halves & 0x0FFFFFFF00000000L) >>> 4;
     }
 
     private long varlongByBytes() {

@@ -31,7 +31,6 @@ public final class Difference {
     /** The largest base and the largest target. */
     public static final int RECORD_BYTES_MAX = 4096;
 
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     /** Three varints of two bytes. */
     private static final int RUN_OVERHEAD_MAX = 6;
@@ -39,19 +38,20 @@ public final class Difference {
     /** A longer difference of two records of one size may come from bytes that have moved. */
     private static final int OVERWRITTEN_BYTES_MAX = 64;
 
-    /** Shorter copies may be chance. */
+    /** For a shorter copy, other shifts are tried too. */
     private static final int LONG_COPY_BYTES = 32;
 
-    /** Behind the last long copy. */
-    private static final int BYTES_BEFORE_INDEX = 40;
+    private static final int SHORT_LITERAL_BYTES = 40;
 
     /** Shares no factor with the stride, so that any longer copy is met. A copy is then extended backwards. */
     private static final int LONG_LITERAL_STEP = 5;
 
+    private static final int HASHED_BYTES = 2 * Long.BYTES;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
     private static final int INDEX_STRIDE = 16;
     private static final int INDEX_BITS = 9;
 
-    /** Offsets in the base, by the hash of the eight bytes there. */
+    /** Offsets in the base, by the hash of the two words there. */
     private final short[] index = new short[1 << INDEX_BITS];
 
     private final byte[] bytes = new byte[RECORD_BYTES_MAX];
@@ -124,47 +124,41 @@ public final class Difference {
     private int encodeShifted(byte[] base, int baseSize, byte[] target, int size, int limit) {
         int written = 0;
         int literal = 0;
-        int lastShift = 0;
+        int shift = 0;
         int longCopyEnd = 0;
         isIndexed = false;
         int at = 0;
-        while (at <= size - Integer.BYTES && written + at - literal <= limit) {
-            int shift = lastShift;
+        while (at <= size - Long.BYTES && written + at - literal <= limit) {
+            // Far from the last copy, entries of one size resemble each other at any multiple of that size.
+            boolean isAstray = at - longCopyEnd >= HASHED_BYTES;
+            int best = shift;
             int equal = equalSize(base, baseSize, target, size, at, shift);
             int equalToEnd =
                     equal >= LONG_COPY_BYTES ? 0 : equalSize(base, baseSize, target, size, at, baseSize - size);
             if (equalToEnd > equal) {
-                shift = baseSize - size;
+                best = baseSize - size;
                 equal = equalToEnd;
             }
-            if (equal < LONG_COPY_BYTES && at - longCopyEnd >= BYTES_BEFORE_INDEX) {
-                // Entries of one size resemble each other at any multiple of that size, so a short copy may mislead.
-                int probedEnd = Math.min(at + Math.max(1, equal), size - LONG_COPY_BYTES + 1);
-                for (int probed = at; probed < probedEnd; probed++) {
-                    int found = findShift(base, baseSize, target, size, probed);
-                    int equalThere = equalSize(base, baseSize, target, size, probed, found);
-                    if (equalThere >= LONG_COPY_BYTES) {
-                        at = probed;
-                        shift = found;
-                        equal = equalThere;
-                        break;
-                    }
-                }
+            if (equal < LONG_COPY_BYTES && isAstray && at <= size - HASHED_BYTES) {
+                int found = findShift(base, baseSize, target, at);
+                int equalThere = equalSize(base, baseSize, target, size, at, found);
+                best = equalThere > equal ? found : best;
+                equal = Math.max(equal, equalThere);
             }
-            if (equal == 0) {
-                at += at - literal < BYTES_BEFORE_INDEX ? 1 : LONG_LITERAL_STEP;
+            if (equal < (isAstray ? HASHED_BYTES : Long.BYTES)) {
+                at += at - literal < SHORT_LITERAL_BYTES ? 1 : LONG_LITERAL_STEP;
                 continue;
             }
+            shift = best;
             int start = at;
             while (start > literal && start + shift > 0 && target[start - 1] == base[start - 1 + shift]) {
                 start--;
             }
             at += equal;
-            longCopyEnd = equal >= LONG_COPY_BYTES ? at : longCopyEnd;
+            longCopyEnd = equal >= HASHED_BYTES ? at : longCopyEnd;
             written = putVarint(bytes, putLiteral(written, target, literal, start), at - start);
             written = putVarint(bytes, written, (shift << 1) ^ (shift >> 31));
             literal = at;
-            lastShift = shift;
         }
         if (literal == size) {
             return written;
@@ -172,43 +166,35 @@ public final class Difference {
         return written + size - literal > limit ? -1 : putVarint(bytes, putLiteral(written, target, literal, size), 0);
     }
 
-    /** How many bytes of the target could be copied with a shift; 0 if they are too few to be worth a run. */
+    /** How many bytes of the target could be copied with a shift; 0 if less than the word that the target has there. */
     private static int equalSize(byte[] base, int baseSize, byte[] target, int size, int at, int shift) {
         int from = at + shift;
-        if (from < 0 || from > baseSize - Integer.BYTES || at > size - Integer.BYTES) {
+        if (from < 0 || from > baseSize - Long.BYTES || (long) LONG.get(base, from) != (long) LONG.get(target, at)) {
             return 0;
-        }
-        if ((int) INT.get(base, from) != (int) INT.get(target, at)) {
-            return 0;
-        }
-        // Most matches end within a few bytes, where a word costs less than the call.
-        boolean hasWord = from <= baseSize - Long.BYTES && at <= size - Long.BYTES;
-        long differing = hasWord ? (long) LONG.get(base, from) ^ (long) LONG.get(target, at) : 0;
-        if (differing != 0) {
-            return Long.numberOfTrailingZeros(differing) / Byte.SIZE;
         }
         int equal = Arrays.mismatch(target, at, size, base, from, baseSize);
         return equal < 0 ? size - at : equal;
     }
 
     /** A shift that may suit the bytes at an offset of the target. */
-    private int findShift(byte[] base, int baseSize, byte[] target, int size, int at) {
+    private int findShift(byte[] base, int baseSize, byte[] target, int at) {
         if (!isIndexed) {
             index(base, baseSize);
             isIndexed = true;
         }
-        return at > size - Long.BYTES ? 0 : index[hash((long) LONG.get(target, at))] - at;
+        return index[hash(target, at)] - at;
     }
 
     private void index(byte[] base, int baseSize) {
         Arrays.fill(index, (short) 0);
-        for (int at = 0; at <= baseSize - Long.BYTES; at += INDEX_STRIDE) {
-            index[hash((long) LONG.get(base, at))] = (short) at;
+        for (int at = 0; at <= baseSize - HASHED_BYTES; at += INDEX_STRIDE) {
+            index[hash(base, at)] = (short) at;
         }
     }
 
-    private static int hash(long word) {
-        return (int) ((word * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - INDEX_BITS));
+    private static int hash(byte[] source, int at) {
+        long words = (long) LONG.get(source, at) * GOLDEN_RATIO + (long) LONG.get(source, at + Long.BYTES);
+        return (int) ((words * GOLDEN_RATIO) >>> (Long.SIZE - INDEX_BITS));
     }
 
     private int putLiteral(int offset, byte[] target, int from, int to) {

@@ -44,7 +44,6 @@ final class HyperLogLog {
     private static final int BITS = 6;
     private static final int MASK = (1 << BITS) - 1;
     private static final int DENSE_SIZE = HEADER_SIZE + REGISTERS * BITS / 8;
-    private static final long REGISTER_BITS = 0x3F3F3F3F3F3F3F3FL;
     private static final long TOP_BITS = 0x8080808080808080L;
     private static final int INDEX_BITS = 14;
     private static final int RANK_BITS = Long.SIZE - INDEX_BITS;
@@ -225,7 +224,7 @@ final class HyperLogLog {
     void raise(byte[] registers) {
         if (isDense()) {
             for (int i = 0; i < REGISTERS; i += Long.BYTES) {
-                long own = Long.expand((long) LONG.get(bytes, wordOffset(i)) >>> Short.SIZE, REGISTER_BITS);
+                long own = spreadToBytes((long) LONG.get(bytes, wordOffset(i)) >>> Short.SIZE);
                 long other = (long) LONG.get(registers, i);
                 // The top bit of a byte outlives the subtraction if this one's register is not the smaller.
                 long isGreater = ((((own | TOP_BITS) - other) & TOP_BITS) >>> 7) * MASK;
@@ -238,6 +237,13 @@ final class HyperLogLog {
                 registers[i] = (byte) Math.max(registers[i], value);
             }
         });
+    }
+
+    /** Gives each of eight registers a byte. {@link Long#expand} is far slower on many processors. */
+    private static long spreadToBytes(long packed) {
+        long halves = (packed & 0x0000000000FFFFFFL) | (packed & 0x0000FFFFFF000000L) << 8;
+        long pairs = (halves & 0x00000FFF00000FFFL) | (halves & 0x00FFF00000FFF000L) << 4;
+        return (pairs & 0x003F003F003F003FL) | (pairs & 0x0FC00FC00FC00FC0L) << 2;
     }
 
     /** Takes the given registers, in the sparse form if that is allowed and small enough. */

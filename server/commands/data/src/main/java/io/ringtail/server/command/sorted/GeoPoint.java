@@ -38,8 +38,8 @@ record GeoPoint(double longitude, double latitude) {
     static GeoPoint ofScore(double score) {
         long bits = (long) score;
         return new GeoPoint(
-                middle(Long.compress(bits >>> 1, EVEN_BITS), LONGITUDE_MAX),
-                middle(Long.compress(bits, EVEN_BITS), LATITUDE_MAX));
+                middle(evenBits(bits >>> 1), LONGITUDE_MAX),
+                middle(evenBits(bits), LATITUDE_MAX));
     }
 
     private static double middle(long cell, double max) {
@@ -53,7 +53,27 @@ record GeoPoint(double longitude, double latitude) {
     }
 
     static long interleave(long column, long row) {
-        return Long.expand(column, EVEN_BITS) << 1 | Long.expand(row, EVEN_BITS);
+        return toEvenBits(column) << 1 | toEvenBits(row);
+    }
+
+    /** Spreads the lower half of a number. {@link Long#expand} is far slower on many processors. */
+    private static long toEvenBits(long number) {
+        long bits = number & 0x0000_0000_FFFF_FFFFL;
+        bits = (bits | bits << 16) & 0x0000_FFFF_0000_FFFFL;
+        bits = (bits | bits << 8) & 0x00FF_00FF_00FF_00FFL;
+        bits = (bits | bits << 4) & 0x0F0F_0F0F_0F0F_0F0FL;
+        bits = (bits | bits << 2) & 0x3333_3333_3333_3333L;
+        return (bits | bits << 1) & EVEN_BITS;
+    }
+
+    /** The inverse of {@link #toEvenBits}. */
+    private static long evenBits(long number) {
+        long bits = number & EVEN_BITS;
+        bits = (bits | bits >>> 1) & 0x3333_3333_3333_3333L;
+        bits = (bits | bits >>> 2) & 0x0F0F_0F0F_0F0F_0F0FL;
+        bits = (bits | bits >>> 4) & 0x00FF_00FF_00FF_00FFL;
+        bits = (bits | bits >>> 8) & 0x0000_FFFF_0000_FFFFL;
+        return (bits | bits >>> 16) & 0x0000_0000_FFFF_FFFFL;
     }
 
     private long hash(double latitudeMax) {
