@@ -74,11 +74,12 @@ public final class Router {
             return new Route.UnderLocks(true);
         }
         Key key = keys.get(queueKeyIndex);
-        if (!haveOneLock(keys, places)) {
+        boolean isBlind = traits.contains(Trait.BLIND);
+        if (isBlind || !haveOneLock(keys, places)) {
             if (traits.contains(QUEUED)) {
                 return new Route.UnderLocks(true);
             }
-            if (!traits.contains(CONTENDED) && places.isReplicaOf(key)) {
+            if (isBlind || (!traits.contains(CONTENDED) && places.isReplicaOf(key))) {
                 return new Route.AtOwner(Places.SELF, queueKeyIndex, key.slot(), true);
             }
         }

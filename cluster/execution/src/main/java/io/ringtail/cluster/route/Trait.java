@@ -28,8 +28,10 @@ public enum Trait {
     UNDECLARED_KEYS,
     /** An owner has found that it needs several locks, and has no leader. */
     NEEDS_PARTS,
-    /** It depends on its client's node, or gains nothing at a leader. */
+    /** It has to run in its own pipeline. */
     STAYS,
+    /** It reads nothing, so it gains nothing at a leader. */
+    BLIND,
     /** Other jobs probably want the same locks, so all of them should meet at one node. */
     CONTENDED,
     /** It is in a slot's queue already, and is not sent any further. */

@@ -110,6 +110,9 @@ class RouterTest {
         a                    | QUEUED             | led at 7 by key 0
         a                    | NEEDS_PARTS        | led at 7 by key 0
         a                    | STAYS              | locks of leaders
+        a                    | BLIND              | led here by key 0
+        far b                | BLIND CONTENDED    | led here by key 0
+        a b                  | BLIND QUEUED       | locks of leaders
         readsOne             |                    | led at 7 by key 0
         {t}a {t}b            | TRANSACTION        | led at 7 by key 0
         {t}a {t}otherShard   |                    | led here by key 0

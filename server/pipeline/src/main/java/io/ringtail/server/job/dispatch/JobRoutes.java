@@ -176,7 +176,10 @@ final class JobRoutes {
         note(Trait.NEEDS_REPLICA, findings.has(Finding.NEEDS_REPLICA) || command.has(CommandFlag.CHANGES_COLLECTION));
         note(Trait.UNDECLARED_KEYS, !findings.undeclaredKeys().isEmpty());
         note(Trait.NEEDS_PARTS, findings.has(Finding.NEEDS_PARTS));
-        note(Trait.STAYS, findings.has(Finding.BLIND) || findings.walksUnderLocks() || stays(job));
+        note(Trait.BLIND, findings.has(Finding.BLIND));
+        note(
+                Trait.STAYS,
+                (traits.contains(Trait.BLIND) && !leavesBlindly(job)) || findings.walksUnderLocks() || stays(job));
         note(
                 Trait.CONTENDED,
                 plan.size() > 1
@@ -222,6 +225,14 @@ final class JobRoutes {
 
     boolean isLedHere(Job job) {
         return !plan.keysOf(job).isEmpty() && execution.owners().leads(plan.getFirst());
+    }
+
+    /** Whether a write of the plan's keys that reads nothing waits in a queue of this node, while its pipeline goes on. */
+    private boolean leavesBlindly(Job job) {
+        return job.command().has(CommandFlag.KEYWISE)
+                && !job.command().has(CommandFlag.OVERWRITES)
+                && !job.findings().has(Finding.NEEDS_LOCKS)
+                && plan.size() <= ORDERED_KEYS_MAX;
     }
 
     /** Whether the job has to run in its own pipeline. */

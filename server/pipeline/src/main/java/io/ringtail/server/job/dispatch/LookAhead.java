@@ -29,7 +29,6 @@ public final class LookAhead {
     private final Plan fetched;
     private final RequestPreview preview = new RequestPreview(Execution.PREFETCH_MAX);
     private final RequestPreview fetchPreview = new RequestPreview(FETCHED_MAX);
-    private int left;
 
     LookAhead(CommandTable table, Call call) {
         this.table = table;
@@ -39,19 +38,19 @@ public final class LookAhead {
 
     /** The bytes that were looked at may have changed. */
     void forget() {
-        left = 0;
         call.expected().clear();
     }
 
-    /** Called after each request. */
-    public void advance(RequestDecoder decoder, int database) {
-        if (--left <= 0 && decoder.bufferedBytes() > 0) {
-            decoder.preview(preview);
-            left = preview.count();
-            if (left > 1) {
-                call.expected().expect(preview, database, table);
-            }
+    /** Brings the records of a connection's next requests closer. Returns how many requests it has looked at. */
+    public int look(RequestDecoder decoder, int database) {
+        if (decoder.bufferedBytes() == 0) {
+            return 0;
         }
+        decoder.preview(preview);
+        if (preview.count() > 1) {
+            call.expected().expect(preview, database, table);
+        }
+        return preview.count();
     }
 
     /** Adds the first key that one client has sent to those that {@link #prefetchGathered} brings closer. */

@@ -112,10 +112,11 @@ final class BlockedJob implements Delegates.Blocked {
     }
 
     void begin() {
-        client.awaits(IntStream.of(sources)
-                .limit(KEYS_MAX)
-                .mapToLong(key -> PLACE_BYTES + 2L * request.size(key))
-                .sum());
+        long placeBytes = 0;
+        for (int i = 0; i < Math.min(sources.length, KEYS_MAX); i++) {
+            placeBytes += PLACE_BYTES + 2L * request.size(sources[i]);
+        }
+        client.awaits(placeBytes);
         long millis = taking.timeoutMillis(request);
         if (millis > 0) {
             timer = context.loop.schedule(() -> unblock(false), millis, TimeUnit.MILLISECONDS);
