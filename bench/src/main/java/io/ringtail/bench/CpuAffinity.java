@@ -1,6 +1,8 @@
 package io.ringtail.bench;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -8,6 +10,8 @@ import java.util.List;
  * its driver on another. Stateless; what it starts has ended when it returns.
  */
 public final class CpuAffinity {
+    private static final String CORES_FIELD = "Cpus_allowed_list:";
+
     private CpuAffinity() {}
 
     /** Whether {@code taskset} is on the path. */
@@ -35,5 +39,27 @@ public final class CpuAffinity {
     public static void pinThisProcess(int core) throws IOException {
         String pid = Long.toString(ProcessHandle.current().pid());
         Programs.run(List.of("taskset", "-a", "-p", "-c", Integer.toString(core), pid));
+    }
+
+    /** Gives a thread the cores that the main thread of a process may use, unless it has those or has ended. */
+    public static void pinLike(long threadId, long pid) throws IOException {
+        String wanted = coresOf(pid);
+        String present = coresOf(threadId);
+        if (!wanted.isEmpty() && !present.isEmpty() && !wanted.equals(present)) {
+            Programs.run(List.of("taskset", "-p", "-c", wanted, Long.toString(threadId)));
+        }
+    }
+
+    /** As in {@code 0-3,6}; empty where {@code /proc} does not tell. */
+    private static String coresOf(long threadId) {
+        try {
+            return Files.readAllLines(Path.of("/proc/" + threadId + "/status")).stream()
+                    .filter(line -> line.startsWith(CORES_FIELD))
+                    .map(line -> line.substring(CORES_FIELD.length()).strip())
+                    .findFirst()
+                    .orElse("");
+        } catch (IOException threadHasEnded) {
+            return "";
+        }
     }
 }

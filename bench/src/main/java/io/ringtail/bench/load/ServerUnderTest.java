@@ -9,14 +9,12 @@ import io.ringtail.protocol.client.Reply;
 import io.ringtail.server.local.CollectorOptions;
 import io.ringtail.server.local.FreePorts;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -235,16 +233,7 @@ public final class ServerUnderTest implements Closeable {
 
     /** The part of {@link #cpuSeconds} that the compilers of a JVM have used; 0 where {@code /proc} does not tell. */
     public double compilerSeconds() {
-        double seconds = 0;
-        for (File thread : Objects.requireNonNullElse(new File("/proc/" + pid() + "/task").listFiles(), new File[0])) {
-            try {
-                String stat = Files.readString(thread.toPath().resolve("stat"));
-                seconds += stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
-            } catch (IOException threadHasEnded) {
-                continue;
-            }
-        }
-        return seconds;
+        return new Compilers(pid()).cpuSeconds();
     }
 
     /**

@@ -174,6 +174,18 @@ public record SystemUnderTest(
         }
     }
 
+    public void moveCompilersToDriver() throws IOException {
+        for (ServerUnderTest server : servers) {
+            new Compilers(server.pid()).moveBeside(ProcessHandle.current().pid());
+        }
+    }
+
+    public void moveCompilersBack() throws IOException {
+        for (ServerUnderTest server : servers) {
+            new Compilers(server.pid()).moveBeside(server.pid());
+        }
+    }
+
     /** Stops all its processes where they are, until {@link #resume}. */
     public void pause() throws IOException {
         for (ServerUnderTest server : servers) {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * background of another. One that fails leaves the heat. Confined to the driver's thread.
  */
 final class Heat {
+    /** One after the long stop while the others were started, and one after a stop of the usual length. */
+    private static final int REHEARSALS = 2;
+
     private interface Step {
         void take(Runner runner) throws IOException;
     }
@@ -52,6 +55,9 @@ final class Heat {
         try {
             for (Contestant contestant : contestants) {
                 start(contestant);
+            }
+            for (int i = 0; i < REHEARSALS && runners.size() > 1; i++) {
+                each(runner -> runner.trial.rehearse());
             }
             for (int pipeline : pipelines) {
                 measure(pipeline, repeats);

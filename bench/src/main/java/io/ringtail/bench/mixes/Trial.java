@@ -43,10 +43,6 @@ final class Trial {
 
     private static final double WARM_UP_STEP_SECONDS = 0.5;
 
-    /** A system is warm when its compilers have taken less than this share of the time in some steps in a row. */
-    private static final double CALM_SHARE = 0.08;
-
-    private static final int CALM_STEPS = 3;
     private static final double WARM_UP_FACTOR_MAX = 4;
     private static final double LEAD_IN_SHARE = 0.15;
     private static final double AFTER_KILL_SECONDS = 10;
@@ -128,7 +124,14 @@ final class Trial {
             }
         }
         if (plan.warmupSeconds > 0) {
-            warmUp(mix.pipelinesOf(plan.pipelines), isRingtail ? plan.warmupSeconds : 0);
+            warmUp(isRingtail ? plan.warmupSeconds : 0);
+        }
+    }
+
+    /** Takes a turn that is not timed. After its first stops a JVM takes new branches, and compiles much code again. */
+    void rehearse() throws IOException {
+        if (plan.warmupSeconds > 0) {
+            warmUp(Math.min(plan.seconds, plan.warmupSeconds));
         }
     }
 
@@ -273,22 +276,13 @@ final class Trial {
     }
 
     /** Goes on beyond its seconds while the compilers are busy, but not for ever. */
-    private void warmUp(List<Integer> pipelines, double seconds) throws IOException {
-        long startNanos = System.nanoTime();
-        double elapsed = 0;
-        for (int calmSteps = 0; ; ) {
-            double compilerBefore = system.compilerSeconds();
-            for (int pipeline : pipelines) {
+    private void warmUp(double seconds) throws IOException {
+        double secondsMax = isRingtail ? WARM_UP_FACTOR_MAX * plan.warmupSeconds : seconds;
+        WarmUp.run(system, seconds, secondsMax, () -> {
+            for (int pipeline : mix.pipelinesOf(plan.pipelines)) {
                 drive(pipeline, Math.min(WARM_UP_STEP_SECONDS, plan.warmupSeconds));
             }
-            system.awaitCompiled();
-            double stepSeconds = (System.nanoTime() - startNanos) / 1e9 - elapsed;
-            elapsed += stepSeconds;
-            calmSteps = system.compilerSeconds() - compilerBefore < CALM_SHARE * stepSeconds ? calmSteps + 1 : 0;
-            if (elapsed >= (calmSteps >= CALM_STEPS ? 1 : WARM_UP_FACTOR_MAX) * seconds) {
-                return;
-            }
-        }
+        });
     }
 
     private double[] cpuSeconds() throws IOException {
