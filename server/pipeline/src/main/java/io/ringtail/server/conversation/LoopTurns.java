@@ -28,8 +28,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The turns of one event loop.
@@ -56,8 +54,6 @@ final class LoopTurns implements Turns, CurrentTurn {
     /** Turns whose replies wait for the disk before connections are no longer read. */
     private static final int MAX_HELD_TURNS = 1024;
 
-    private static final Logger LOG = LoggerFactory.getLogger(LoopTurns.class);
-
     /** So many batches and groups are worth their messages. */
     private static final int FEW_STEPS = 64;
 
@@ -81,7 +77,7 @@ final class LoopTurns implements Turns, CurrentTurn {
     private final Execution execution;
     private final Backpressure backpressure;
     private final long turnNanosMax;
-    private final ArrayDeque<Runnable> beforeEnd = new ArrayDeque<>();
+    private final LastSteps lastSteps = new LastSteps(this::execute, this::beginTurn);
     private final List<TurnMember> ready = new ArrayList<>();
     private final Runnable endIteration = NodeThreads.vital(this::endIteration);
     private final Runnable takeAnotherIteration = this::takeAnotherIteration;
@@ -179,7 +175,7 @@ final class LoopTurns implements Turns, CurrentTurn {
     }
 
     private boolean hasFewRequests() {
-        return data.hasFewRequests() || (!beforeEnd.isEmpty() && beforeEnd.size() < FEW_STEPS);
+        return data.hasFewRequests() || (lastSteps.count() > 0 && lastSteps.count() < FEW_STEPS);
     }
 
     private void takeAnotherIteration() {
@@ -222,7 +218,7 @@ final class LoopTurns implements Turns, CurrentTurn {
     @Override
     public void beforeTurnEnds(Runnable step) {
         beginTurn();
-        beforeEnd.add(step);
+        lastSteps.add(step);
     }
 
     @Override
@@ -250,14 +246,7 @@ final class LoopTurns implements Turns, CurrentTurn {
 
     private void endTurn() {
         dispatcher.section().leave();
-        for (Runnable step = beforeEnd.poll(); step != null; step = beforeEnd.poll()) {
-            try {
-                step.run();
-            } catch (RuntimeException | OutOfMemoryError e) {
-                // The turn has to end for everybody else.
-                LOG.error("jobs could not be sent or run", e);
-            }
-        }
+        lastSteps.endTurn(clients());
         post.endTurn();
         for (int i = 0; i < PUSHED_PER_TURN && !pushedTo.isEmpty(); i++) {
             pushedTo.remove().run();
@@ -330,6 +319,18 @@ final class LoopTurns implements Turns, CurrentTurn {
         if (!stall) {
             resumeStalled();
         }
+    }
+
+    private LastSteps.Clients clients() {
+        if (!answered.isEmpty()) {
+            return LastSteps.Clients.SERVED;
+        }
+        // After a long turn other nodes would be idle while they wait for its proposal.
+        boolean expects = ready.size() > 1
+                && lastSteps.count() > 0
+                && System.nanoTime() - turnNanos < turnNanosMax / 4
+                && !loop.isShuttingDown();
+        return expects ? LastSteps.Clients.EXPECTED : LastSteps.Clients.NONE;
     }
 
     private void sendReady() {
