@@ -45,8 +45,16 @@ public final class CpuAffinity {
     public static void pinLike(long threadId, long pid) throws IOException {
         String wanted = coresOf(pid);
         String present = coresOf(threadId);
-        if (!wanted.isEmpty() && !present.isEmpty() && !wanted.equals(present)) {
+        if (wanted.isEmpty() || present.isEmpty() || wanted.equals(present)) {
+            return;
+        }
+        try {
             Programs.run(List.of("taskset", "-p", "-c", wanted, Long.toString(threadId)));
+        } catch (IOException e) {
+            // A JVM ends compiler threads that it does not need.
+            if (!coresOf(threadId).isEmpty()) {
+                throw e;
+            }
         }
     }
 

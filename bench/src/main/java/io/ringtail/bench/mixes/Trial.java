@@ -54,7 +54,7 @@ final class Trial {
      * What is asked of every trial. Immutable.
      *
      * @param fillShare of the data that a mix starts with, 0 to 1
-     * @param warmupSeconds for Ringtail, at least; a peer has no compiler, and gets one step of each pipeline
+     * @param warmupSeconds for Ringtail, at least; a peer has no compiler, and gets a moment of each pipeline
      * @param operationsMax a measurement ends before its seconds when so many are done
      * @param waiting applies to systems whose clients must wait for replicas themselves
      * @param foreignDriver sends the operations in place of the load generator; null for that
@@ -128,7 +128,7 @@ final class Trial {
         }
     }
 
-    /** Takes a turn that is not timed. After its first stops a JVM takes new branches, and compiles much code again. */
+    /** Warms the system up again. After its first stops a JVM takes new branches, and compiles much code again. */
     void rehearse() throws IOException {
         if (plan.warmupSeconds > 0) {
             warmUp(Math.min(plan.seconds, plan.warmupSeconds));

@@ -7,6 +7,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,11 +30,7 @@ final class PipelinedMsetTest {
             stage.lose((from, to, type) -> from == A && to == B && !sent.add(type));
             stage.cut(B, A, true);
 
-            List<String> replies = new ArrayList<>();
-            Entrance entrance = stage.node(A).entrance(0);
-            entrance.loop()
-                    .execute(() -> entrance.pipeline(
-                            ConsistencyLevel.QUORUM, requests, reply -> replies.add(Result.text(reply))));
+            List<String> replies = pipeline(stage, requests);
             stage.passUntil(() -> sent.contains(MessageType.LOCK));
             stage.pass(2);
             assertThat(sent).filteredOn(MessageType.LOCK::equals).hasSize(2);
@@ -42,5 +39,36 @@ final class PipelinedMsetTest {
 
             assertThat(replies).containsExactly("OK", "OK", "second");
         }
+    }
+
+    /** As a job in its leader's group, the {@code SET} would not outlive that leader. */
+    @Test
+    void aPlainWriteBehindItIsSubmitted() {
+        try (Stage stage = new Stage(Set.of())) {
+            List<String> keys = stage.keysLedBy(B);
+            stage.awaitSync();
+            List<MessageType> sent = new ArrayList<>();
+            stage.lose((from, _, type) -> from == A && !sent.add(type));
+
+            List<String> replies = pipeline(
+                    stage,
+                    List.of(
+                            List.of("MSET", keys.get(0), "first", keys.get(1), "first"),
+                            List.of("SET", keys.get(0), "second")));
+            stage.passUntil(() -> replies.size() == 2);
+
+            assertThat(sent).contains(MessageType.SUBMIT).doesNotContain(MessageType.JOBS);
+            assertThat(stage.ask(B, "GET " + keys.get(0))).isEqualTo("second");
+        }
+    }
+
+    /** Returns the list to which the replies will be added. */
+    private static List<String> pipeline(Stage stage, List<List<String>> requests) {
+        List<String> replies = new ArrayList<>();
+        Entrance entrance = stage.node(A).entrance(0);
+        entrance.loop()
+                .execute(() ->
+                        entrance.pipeline(ConsistencyLevel.QUORUM, requests, reply -> replies.add(Result.text(reply))));
+        return replies;
     }
 }

@@ -25,8 +25,8 @@ import java.util.Set;
  * Chooses the {@link Route} of a job. Pure.
  *
  * <p>A job is led if one of its keys is strict. With one lock it goes to the leader. With several it borrows them, at a
- * replica of its <i>queue key</i>. A job that is not led goes to the primary of its slot, or runs in parts. A strict
- * read of one slot goes to a replica if this node is none.
+ * replica of its <i>queue key</i>. A job that reads nothing borrows its locks here. A job that is not led goes to the
+ * primary of its slot, or runs in parts. A strict read of one slot goes to a replica if this node is none.
  */
 public final class Router {
 

@@ -166,7 +166,7 @@ public final class Difference {
         return written + size - literal > limit ? -1 : putVarint(bytes, putLiteral(written, target, literal, size), 0);
     }
 
-    /** How many bytes of the target could be copied with a shift; 0 if less than the word that the target has there. */
+    /** How many bytes of the target could be copied with a shift; 0 if the first eight bytes differ. */
     private static int equalSize(byte[] base, int baseSize, byte[] target, int size, int at, int shift) {
         int from = at + shift;
         if (from < 0 || from > baseSize - Long.BYTES || (long) LONG.get(base, from) != (long) LONG.get(target, at)) {

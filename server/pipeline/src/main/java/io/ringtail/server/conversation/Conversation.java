@@ -44,10 +44,6 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     private final Runnable serveFromBacklog = this::serveFromBacklog;
 
     private ConnectionStage stage = ConnectionStage.SERVING;
-
-    /** Of the next requests. A pipeline that goes on after a wait does not look at them again. */
-    private int previewedCount;
-
     private boolean isAtTurnEnd;
     private boolean sendsAtTurnEnd;
     private boolean hasMoreToServe;
@@ -198,10 +194,9 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         Request request;
         while (takesRequests() && !hasPushedAnswer && (request = input.next()) != null) {
             run(request);
-            previewedCount = Math.max(0, previewedCount - 1);
-            if (previewedCount == 0 && takesRequests()) {
+            if (takesRequests()) {
                 // The first request runs at once. If more have come with it, their keys are fetched together.
-                previewedCount = loop.dispatcher.ahead().look(input.decoder, session.database());
+                input.maybePrefetch();
             }
             if (pipeline.turnBytes() >= TURN_REPLY_BYTES
                     || output.isOverLimit()

@@ -33,6 +33,9 @@ final class Input implements BufferMemory {
     private boolean hasAuthenticatedLimits;
     private boolean awaitsMemory;
 
+    /** How many of the next requests are prefetched. A pipeline that has waited does not look at them again. */
+    private int prefetchedCount;
+
     Input(EventLoopContext loop, Wire wire, Session session) {
         this.loop = loop;
         this.wire = wire;
@@ -50,7 +53,15 @@ final class Input implements BufferMemory {
         if (session.isAuthenticated() != hasAuthenticatedLimits) {
             readLimits();
         }
+        prefetchedCount = Math.max(0, prefetchedCount - 1);
         return decoder.next(request) ? request : null;
+    }
+
+    /** Brings the records of the next requests closer, unless that is done. */
+    void maybePrefetch() {
+        if (prefetchedCount == 0) {
+            prefetchedCount = loop.dispatcher.ahead().look(decoder, session.database());
+        }
     }
 
     /** Looks at the next requests. Returns the database of their keys; -1 if there are none. */

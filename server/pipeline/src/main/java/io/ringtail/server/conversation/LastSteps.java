@@ -18,7 +18,7 @@ final class LastSteps {
     /** Far clients are not back in time, and each wait for them costs a write of the log. */
     static final int IN_VAIN_MAX = 4;
 
-    /** After so many waits in a row that were in vain, so many chances are passed over before each try. */
+    /** After {@link #IN_VAIN_MAX} waits in a row that were in vain, it passes over so many chances before a try. */
     static final int CHANCES_BETWEEN_TRIES = 16;
 
     /** What a turn has to do with clients. */

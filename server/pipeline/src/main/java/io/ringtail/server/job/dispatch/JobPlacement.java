@@ -163,7 +163,6 @@ final class JobPlacement {
                 || findings.has(Finding.NEEDS_REPLICA)
                 || findings.has(Finding.NEEDS_LOCKS)
                 || findings.has(Finding.NEEDS_PARTS)
-                || findings.has(Finding.BLIND)
                 || Plan.readsThenWrites(command)) {
             return place(job, followers);
         }

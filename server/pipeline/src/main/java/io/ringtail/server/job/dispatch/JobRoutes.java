@@ -231,7 +231,7 @@ final class JobRoutes {
     private boolean leavesBlindly(Job job) {
         return job.command().has(CommandFlag.KEYWISE)
                 && !job.command().has(CommandFlag.OVERWRITES)
-                && !job.findings().has(Finding.NEEDS_LOCKS)
+                && !job.findings().has(Finding.FOLLOWS_EARLIER_WRITES)
                 && plan.size() <= ORDERED_KEYS_MAX;
     }
 

@@ -223,7 +223,8 @@ final class Lanes {
             Entry entry = new Entry(job, to, awaited, window.add(job));
             entry.routed = isGathering ? to : null;
             entries.add(entry);
-            hasGroupedJob |= !entry.isForeignRead;
+            // A plain write behind an MSET is still submitted, so that it outlives the loss of its leader.
+            hasGroupedJob |= !entry.isForeignRead && !job.findings().has(Finding.BLIND);
             detourCount += to.slot() == slot ? 0 : 1;
         }
 
