@@ -304,6 +304,9 @@ public final class Simulation {
     private SimulationResult run(Runnable onceFormed) {
         try {
             if (form()) {
+                if (nodes == 3 && world.seed() % 2 == 0 && options.flaws().isEmpty()) {
+                    boolean ignored = SoleLead.bringAbout(world, cluster.serving().values());
+                }
                 onceFormed.run();
             }
             world.witnesses().checkAgreed();

@@ -111,6 +111,10 @@ final class Stage implements AutoCloseable {
                 .allMatch(index -> ask(index, "INFO cluster").contains("cluster_slots_out_of_sync:0"));
     }
 
+    boolean bringAboutSoleLeader() {
+        return SoleLead.bringAbout(world, cluster.serving().values());
+    }
+
     /** Keys of different slots. */
     List<String> keysLedBy(int node) {
         String step = String.format(Locale.ROOT, "%012x leader", node(node).memberId());

@@ -74,6 +74,7 @@ public final class Campaign {
     private final Reelection reelection;
     private final Demand demand;
     private final RoutedClients routedClients;
+    private final OwnLoad load;
     private final SplittableRandom random;
     private final AtomicBoolean plansSoon = new AtomicBoolean();
     private final Successors successors;
@@ -94,7 +95,7 @@ public final class Campaign {
     private long durablePosition;
     private long slowFromNanos;
 
-    public Campaign(Candidate candidate, Candidacy candidacy, BooleanSupplier isMember) {
+    public Campaign(Candidate candidate, Candidacy candidacy, BooleanSupplier isMember, int soleLeaderRate) {
         this.candidate = candidate;
         this.candidacy = candidacy;
         this.at = candidate.at();
@@ -106,6 +107,7 @@ public final class Campaign {
         reelection = new Reelection(at);
         demand = new Demand(at, candidacy, ShardLoop::ownCommands);
         routedClients = new RoutedClients(at, candidacy);
+        load = new OwnLoad(at, candidacy, soleLeaderRate);
         successors = new Successors(at, this::planSoon);
         random = new SplittableRandom(node.proposalIds.get());
     }
@@ -193,7 +195,7 @@ public final class Campaign {
         boolean lacksRoom = node.store.lacksRoom();
         int level = demand.level();
         return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, candidacy.isWarmingUp, level,
-                routedClients.prevail(level, reached), linked, reached, claims);
+                routedClients.prevail(level, reached), load.offersToLeadAlone(), linked, reached, claims);
     }
 
     private boolean isFit() {
@@ -257,6 +259,7 @@ public final class Campaign {
         statuses.put(node.selfId, own);
         Routes routes = new Routes(node.shardCount());
         forEachClaim(shards, statuses.values(), routes::add);
+        routes.findSoleLeaders(shards);
         node.primaries.look(shards, routes, own.reached(), at.loop.nanoTime());
         node.setRoutes(routes);
         if (node.leaderlessCount() == 0) {

@@ -11,12 +11,12 @@ import java.util.Map;
 
 /**
  * Which replica should lead a shard. All nodes choose alike from the {@link Status}es: the highest rank, then a far
- * greater {@link Demand}, then the order of preference. No demand draws a leader away from its home. Made for one look
- * at all shards; confined to its thread.
+ * greater {@link Demand}, then a {@link SoleOffer}, then the order of preference. No demand draws a leader away from its
+ * home. Made for one look at all shards; confined to its thread.
  */
 final class Choice {
 
-    /** @param busyId the one of them that has a far greater demand; 0 if none has */
+    /** @param busyId the one of them that has a far greater demand, or offers to lead alone; 0 if there is none */
     private record Best(List<Long> ids, long busyId) {}
 
     private final Ring ring;
@@ -58,6 +58,14 @@ final class Choice {
                 equals.size() > 1 && status(equals.get(0)).demand() >= status(equals.get(1)).demand() + Demand.LEAD;
         // Clients in cluster mode gain nothing, and the other slots would be led away from their clients.
         boolean takesOver = allSeeAll && oneIsBusy && !status(equals.getFirst()).hasRoutedClients();
-        return new Best(equals, takesOver ? equals.getFirst() : 0);
+        return new Best(equals, takesOver ? equals.getFirst() : allSeeAll ? offeringId(council, equals) : 0);
+    }
+
+    private long offeringId(Council council, List<Long> equals) {
+        boolean isOfAll = council.members().size() == ring.topology().members().size();
+        return equals.stream()
+                .filter(id -> isOfAll && status(id).offersToLeadAlone())
+                .min(Long::compare)
+                .orElse(0L);
     }
 }

@@ -4,6 +4,7 @@ import io.ringtail.cluster.collection.CollectionView;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.Fetcher;
 import io.ringtail.cluster.fetch.KnownSynced;
+import io.ringtail.cluster.fetch.LeaderLocks;
 import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.fetch.SlotOwners;
@@ -310,9 +311,9 @@ public final class Execution implements AutoCloseable {
 
     // ---- leaders
 
-    /** Lets the jobs of another slot join a led group, if that needs no wait. See {@link Fetcher#moveTo}. */
+    /** Lets the jobs of another slot join a led group, if that needs no wait. See {@link LeaderLocks#moveTo}. */
     public boolean moveGroupTo(int slot) {
-        return entries().endSlot(overlay) && fetcher().moveTo(client(), slot);
+        return entries().endSlot(overlay) && fetcher().leaderLocks.moveTo(client(), slot);
     }
 
     /** Whether a disk may be full, so that writes which add data must not share their fate with other writes. */

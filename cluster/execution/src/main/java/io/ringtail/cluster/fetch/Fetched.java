@@ -157,6 +157,15 @@ public final class Fetched {
         }
     }
 
+    boolean hasSlot(int slot) {
+        for (int i = 0; i < count; i++) {
+            if (entries[i].key.slot() == slot) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Notes what the run has missed, and returns its restart. */
     public Restart miss(Missing what) {
         missing = what;

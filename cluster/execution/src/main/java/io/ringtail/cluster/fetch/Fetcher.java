@@ -7,7 +7,6 @@ import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.shard.LocalShards;
-import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
 import io.ringtail.cluster.transport.Loop;
@@ -17,6 +16,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 
@@ -25,6 +25,8 @@ import java.util.List;
  * of large collections, a copy of a large value. Confined to the loop.
  */
 public final class Fetcher {
+
+    public final LeaderLocks leaderLocks;
 
     /** Writes whose slot was let go of before they had their quorums, the oldest first. */
     private final ArrayDeque<WriteGroup> releasedEarly = new ArrayDeque<>();
@@ -47,6 +49,7 @@ public final class Fetcher {
         this.locks = peers.local().locks;
         this.local = peers.local();
         this.loop = peers.loop();
+        this.leaderLocks = new LeaderLocks(peers);
         this.memory = new FetchedMemory(quorums.memory());
         this.fetches = new QuorumFetches(context, peers, memory, this::readAtLeader);
     }
@@ -76,6 +79,22 @@ public final class Fetcher {
         if (hasLock) {
             client.locks.beginTerm(local);
         }
+        return begin(client, keys, count, hasLock);
+    }
+
+    /** {@link #fetch} under the locks of all keys, for a job whose slots this node leads. */
+    public boolean fetchTied(ClientState client, Key[] keys, int count, Runnable resume) {
+        place(client, count, resume);
+        client.locks.reset(null);
+        boolean hasLocks = leaderLocks.lockAll(client, Arrays.asList(keys).subList(0, count), () -> {
+            if (client.locks.isLacking() || fetches.ask(client)) {
+                resume.run();
+            }
+        });
+        return begin(client, keys, count, hasLocks);
+    }
+
+    private boolean begin(ClientState client, Key[] keys, int count, boolean hasLock) {
         // A leader that trusts its store reads each key when the job comes to it.
         if (hasLock && client.trace() == null && areCurrent(client, keys, count)) {
             return true;
@@ -254,41 +273,19 @@ public final class Fetcher {
             return false;
         }
         if (client.locks.slot() == key.slot() && client.locks.shard() == shards.of(key)) {
-            return shards.letsLeaderReadAlone(key, client.fetchLevel())
-                    && shards.stamps.of(key) instanceof SlotStamp stamp
-                    && (stamp.isStill(client.locks.currentBase()) || local.has(Flaw.LEADER_READS_ALONE));
+            return isStillCurrent(client, key, client.locks.currentBase());
+        }
+        if (client.locks.tied(key.slot()) instanceof HeldLocks.Led lock && lock.shard() == shards.of(key)) {
+            return isStillCurrent(client, key, lock.currentBase());
         }
         return client.locks.borrowed() instanceof LockGrants borrowed && borrowed.isCurrent(key, shards);
     }
 
-    /**
-     * Lets a group go on with the jobs of another slot, if that needs no wait: this node leads the slot with the same
-     * replicas, trusts its store, and nobody has the lock.
-     */
-    public boolean moveTo(ClientState client, int slot) {
-        HeldLocks held = client.locks;
-        Shard before = held.shard();
+    private boolean isStillCurrent(ClientState client, Key key, long currentBase) {
         Shards shards = local.shards();
-        Shard shard = before == null || held.slot() < 0 || held.borrowed() != null ? null : shards.beside(before, slot);
-        // The tombstones of expired keys are staged last, so they have to be of the group's last slot.
-        if (shard == null || !client.fetched.expired.isEmpty() || !locks.tryAcquire(slot)) {
-            return false;
-        }
-        long term = shard.term();
-        long base = shards.stamp(shard.id, slot) instanceof SlotStamp stamp ? stamp.currentBase(term) : 0;
-        if (base == 0) {
-            locks.release(slot);
-            return false;
-        }
-        held.moveTo(new HeldLocks.Led(slot, shard, term, base));
-        return true;
-    }
-
-    /** No job of the slot that the group has moved to has run after all. */
-    public void moveBack(ClientState client) {
-        locks.release(client.locks.slot());
-        client.locks.moveBack();
-        client.fetched.expired.clear();
+        return shards.letsLeaderReadAlone(key, client.fetchLevel())
+                && shards.stamps.of(key) instanceof SlotStamp stamp
+                && (stamp.isStill(currentBase) || local.has(Flaw.LEADER_READS_ALONE));
     }
 
     /**

@@ -4,13 +4,16 @@ import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.stamp.SlotStamp;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The locks of a client's current job: one slot of this node, and those that it borrows. A group of jobs also keeps the
- * locks of the slots that it has passed. Confined to the loop.
+ * locks of the slots that it has passed. Once a job needs several slots of this node, all of them are <i>tied</i>: any
+ * job may use them, and the group is one entry. Confined to the loop.
  */
 public final class HeldLocks {
     /** The messages of a job, as far as its entry has to know them. */
@@ -32,6 +35,9 @@ public final class HeldLocks {
     public final PrimaryLock primary = new PrimaryLock();
 
     private List<Led> passed = List.of();
+    /** The passed locks and the present one by their slots; null unless they are tied. */
+    private @Nullable Map<Integer, Led> tied;
+
     private int slot = -1;
     private @Nullable Shard shard;
     private long term;
@@ -76,18 +82,53 @@ public final class HeldLocks {
         slot = -1;
         borrowed = null;
         passed = List.of();
+        tied = null;
     }
 
-    /** The jobs of the present slot are done, and those of another follow. */
+    /** Makes a lock that has just been taken the present one. */
     void moveTo(Led next) {
-        passed = passed.isEmpty() ? new ArrayList<>() : passed;
-        passed.add(led());
+        if (slot >= 0) {
+            passed = passed.isEmpty() ? new ArrayList<>() : passed;
+            passed.add(led());
+        }
+        if (tied != null) {
+            tied.put(next.slot, next);
+        }
         use(next);
+        isLacking |= next.term == 0;
     }
 
     /** Takes back the last {@link #moveTo}. */
     void moveBack() {
+        if (tied != null) {
+            tied.remove(slot);
+        }
         use(passed.removeLast());
+    }
+
+    void tie() {
+        if (tied == null) {
+            Map<Integer, Led> all = new HashMap<>();
+            passed.forEach(lock -> all.put(lock.slot, lock));
+            if (slot >= 0) {
+                all.put(slot, led());
+            }
+            tied = all;
+        }
+    }
+
+    public boolean areTied() {
+        return tied != null;
+    }
+
+    /** Null unless the lock of the slot is among those that are tied. */
+    public @Nullable Led tied(int ofSlot) {
+        return tied == null ? null : tied.get(ofSlot);
+    }
+
+    /** How many slots of this node are locked. */
+    public int ledCount() {
+        return passed.size() + (slot >= 0 ? 1 : 0);
     }
 
     private void use(Led lock) {
@@ -107,7 +148,7 @@ public final class HeldLocks {
         return currentBase;
     }
 
-    /** In the order in which their jobs have run. No job may use them any more. */
+    /** In the order in which they were taken. No job may use them any more, unless they are tied. */
     public List<Led> passed() {
         return passed;
     }
@@ -138,6 +179,7 @@ public final class HeldLocks {
 
     public boolean holds(LockGrant.Request lock) {
         return (slot == lock.slot() && shard == lock.shard())
+                || (tied(lock.slot()) instanceof Led own && own.shard == lock.shard())
                 || (borrowed != null && borrowed.granted.containsKey(lock));
     }
 

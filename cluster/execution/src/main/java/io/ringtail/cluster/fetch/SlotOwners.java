@@ -241,6 +241,12 @@ public final class SlotOwners {
         }
 
         @Override
+        public boolean shareSoleLeader(Key one, Key other) {
+            Shards.Table table = local.shards().table(one);
+            return table == local.shards().table(other) && local.routes().soleLeaderOf(table) != 0;
+        }
+
+        @Override
         public boolean isReplicaOf(Key key) {
             return peers.isReplicaOf(peers.ringView().ring(), key);
         }

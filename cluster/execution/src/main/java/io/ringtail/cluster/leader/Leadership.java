@@ -54,10 +54,10 @@ public final class Leadership {
     }
 
     /** Begins to take part in elections, on the first loop. */
-    public void start(BooleanSupplier isMember, IntPredicate allSpeak) {
+    public void start(BooleanSupplier isMember, IntPredicate allSpeak, int soleLeaderRate) {
         local.delegateWhile(() -> allSpeak.test(ProtocolVersion.DELEGATES));
         Candidate first = Objects.requireNonNull(candidate);
-        Campaign begun = new Campaign(first, candidacy, isMember);
+        Campaign begun = new Campaign(first, candidacy, isMember, soleLeaderRate);
         local.setActive(local.protocolVersion >= ProtocolVersion.LEADERS && !local.has(Flaw.NO_LEADERS));
         campaign = begun;
         first.at().loop.execute(begun::tick);

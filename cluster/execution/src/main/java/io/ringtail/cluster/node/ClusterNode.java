@@ -217,7 +217,7 @@ public final class ClusterNode implements RingView {
         gossiper.start();
         upkeep.start();
         standing.start();
-        leadership.start(() -> refusal() == null, this::allSpeak);
+        leadership.start(() -> refusal() == null, this::allSpeak, options.soleLeaderRate());
         upkeep.startSyncing();
     }
 

@@ -109,6 +109,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
                 node.options().flaws());
         quorums = new Quorums(
                 node.selfId(), calls, loop, node, reachability, data, node.clock(), hints, options, beginTurn);
+        quorums.preferSoleLeader(() -> node.leadership().routes().soleLeaderId());
         replica = new Replica(data, node, node.clock(), hints, options.memory(), loop, beginTurn);
         relay = new Relay(node.selfId(), replica, calls, reachability::isReachable, options.writeTimeoutMillis(), beginTurn);
         repairs = node.antiEntropy().server(loop, beginTurn);

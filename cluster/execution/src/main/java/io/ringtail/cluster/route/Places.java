@@ -20,6 +20,9 @@ public interface Places {
     /** Whether two keys have one slot and one shard. */
     boolean shareLock(Key one, Key other);
 
+    /** Whether one member leads all shards of the keyspaces of two keys, and these keyspaces replicate alike. */
+    boolean shareSoleLeader(Key one, Key other);
+
     boolean isReplicaOf(Key key);
 
     boolean keepsSiblings(Key key);

@@ -24,9 +24,10 @@ import java.util.Set;
 /**
  * Chooses the {@link Route} of a job. Pure.
  *
- * <p>A job is led if one of its keys is strict. With one lock it goes to the leader. With several it borrows them, at a
- * replica of its <i>queue key</i>. A job that reads nothing borrows its locks here. A job that is not led goes to the
- * primary of its slot, or runs in parts. A strict read of one slot goes to a replica if this node is none.
+ * <p>A job is led if one of its keys is strict. With one lock, or with several of a sole leader, it goes to the
+ * leader. Other locks it borrows, at a replica of its <i>queue key</i>, or here if it reads nothing. A job that is not
+ * led goes to the primary of its slot, or runs in parts. A strict read of one slot goes to a replica if this node is
+ * none.
  */
 public final class Router {
 
@@ -75,7 +76,7 @@ public final class Router {
         }
         Key key = keys.get(queueKeyIndex);
         boolean isBlind = traits.contains(Trait.BLIND);
-        if (isBlind || !haveOneLock(keys, places)) {
+        if (haveOneLock(keys, places) ? isBlind : !haveSoleLeader(keys, places)) {
             if (traits.contains(QUEUED)) {
                 return new Route.UnderLocks(true);
             }
@@ -142,6 +143,15 @@ public final class Router {
     private static boolean haveOneLock(List<Key> keys, Places places) {
         for (int i = 1; i < keys.size(); i++) {
             if (!places.shareLock(keys.getFirst(), keys.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean haveSoleLeader(List<Key> keys, Places places) {
+        for (int i = 1; i < keys.size(); i++) {
+            if (!places.shareSoleLeader(keys.getFirst(), keys.get(i))) {
                 return false;
             }
         }

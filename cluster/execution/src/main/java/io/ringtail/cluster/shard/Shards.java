@@ -64,7 +64,7 @@ public final class Shards {
 
     private final IdentityHashMap<Keyspace, Table> byKeyspace = new IdentityHashMap<>();
 
-    private final List<Table> tables = new ArrayList<>();
+    final List<Table> tables = new ArrayList<>();
     /** Of all shards. */
     private final boolean isQuorumPlain;
 

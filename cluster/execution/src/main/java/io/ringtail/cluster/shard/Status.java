@@ -19,14 +19,16 @@ import java.util.Set;
  * @param isWarmingUp whether it does not accept clients yet; false if it is too old to tell
  * @param demand how much its own clients write, as a logarithm
  * @param hasRoutedClients whether nearly all of that goes to slots whose preferred leader it is
+ * @param offersToLeadAlone whether it has the time to be the sole leader of a small cluster, and a reason
  * @param linked how many other members it reaches that say they reach it
  * @param reached ids of the members that it reaches, its own included
  */
 public record Status(
         boolean isFit, boolean isSlow, boolean mayLackRoom, boolean isWarmingUp, int demand, boolean hasRoutedClients,
-        int linked, Set<Long> reached, List<Claim> claims) {
+        boolean offersToLeadAlone, int linked, Set<Long> reached, List<Claim> claims) {
 
-    public static final Status UNKNOWN = new Status(false, false, false, false, 0, false, 0, Set.of(), List.of());
+    public static final Status UNKNOWN =
+            new Status(false, false, false, false, 0, false, false, 0, Set.of(), List.of());
 
     // The values of the byte "slow".
     private static final int NOT_SLOW = 0;
@@ -35,9 +37,13 @@ public record Status(
     // These are added to one of the values above.
     private static final int WARMING_UP = 4;
     private static final int ROUTED_CLIENTS = 8;
+    private static final int SOLE_OFFER = 16;
+    private static final int ADDED = WARMING_UP | ROUTED_CLIENTS | SOLE_OFFER;
 
     public Status withClaims(List<Claim> held) {
-        return new Status(isFit, isSlow, mayLackRoom, isWarmingUp, demand, hasRoutedClients, linked, reached, held);
+        return new Status(
+                isFit, isSlow, mayLackRoom, isWarmingUp, demand, hasRoutedClients, offersToLeadAlone, linked, reached,
+                held);
     }
 
     /** @param version of the protocol that the receiver speaks */
@@ -45,6 +51,7 @@ public record Status(
         int slow = !isSlow ? NOT_SLOW : mayLackRoom || version < ProtocolVersion.SLOW_WITH_ROOM ? SLOW : SLOW_WITH_ROOM;
         slow |= isWarmingUp && version >= ProtocolVersion.WARM_UPS ? WARMING_UP : 0;
         slow |= hasRoutedClients && version >= ProtocolVersion.ROUTED_CLIENTS ? ROUTED_CLIENTS : 0;
+        slow |= offersToLeadAlone && version >= ProtocolVersion.SOLE_LEADER ? SOLE_OFFER : 0;
         out.writeBoolean(isFit).writeByte(slow).writeByte(demand).writeVarint(linked).writeVarint(reached.size());
         reached.forEach(out::writeLong);
         out.writeVarint(claims.size());
@@ -57,11 +64,12 @@ public record Status(
 
     public static Status read(long memberId, MessageReader in) {
         boolean isFit = in.readBoolean();
-        int told = in.readVarint(ROUTED_CLIENTS | WARMING_UP | SLOW_WITH_ROOM);
-        int slow = told & ~(ROUTED_CLIENTS | WARMING_UP);
+        int told = in.readVarint(ADDED | SLOW_WITH_ROOM);
+        int slow = told & ~ADDED;
         Status status = new Status(
                 isFit, slow != NOT_SLOW, slow == SLOW, (told & WARMING_UP) != 0, in.readByte(),
-                (told & ROUTED_CLIENTS) != 0, in.readVarint(Topology.MAX_MEMBERS), new HashSet<>(), new ArrayList<>());
+                (told & ROUTED_CLIENTS) != 0, (told & SOLE_OFFER) != 0, in.readVarint(Topology.MAX_MEMBERS),
+                new HashSet<>(), new ArrayList<>());
         for (int left = in.readVarint(Topology.MAX_MEMBERS); left > 0; left--) {
             status.reached.add(in.readLong());
         }

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * entry follows it. So do all large changes while a member is too old for chunks.
  *
  * <p>A group that has passed several slots makes one entry for each, so that an election drags in no other shard.
+ * Tied slots share one.
  *
  * <p>One for each event loop; confined to it.
  */
@@ -127,16 +128,25 @@ public final class EntryCommit implements ChangeSink {
      */
     public boolean endSlot(Overlay overlay) {
         ClientState client = context.client();
+        // The tombstones of expired keys are staged last, so they have to be of the group's last slot.
         if (!client.isLed() || !client.fetched.expired.isEmpty() || overlay.isSuspended()) {
             return false;
         }
         overlay.prepareCommit();
-        int before = client.locks.passed().isEmpty() ? 0 : passedChanges;
-        if (overlay.changes().count() - before > quorums.entryChangesMax()) {
+        if (lastEntryChangeCount(overlay.changes()) > quorums.entryChangesMax()) {
             return false;
         }
         passedChanges = overlay.changes().count();
         return true;
+    }
+
+    private boolean isBySlot() {
+        HeldLocks locks = context.client().locks;
+        return !locks.passed().isEmpty() && !locks.areTied();
+    }
+
+    private int lastEntryChangeCount(Changes changes) {
+        return changes.count() - (isBySlot() ? passedChanges : 0);
     }
 
     /** Proposes the staged changes. May restart the job. */
@@ -170,8 +180,7 @@ public final class EntryCommit implements ChangeSink {
         client.wroteElsewhere();
         Spill spill = overlay.bulk.takeSpill();
         boolean isLarge = changes.encodedBytes() > entryBytesMax();
-        int ofLastSlot = changes.count() - (ending.passed.isEmpty() ? 0 : passedChanges);
-        boolean areMany = (isLarge ? changes.count() : ofLastSlot) > (isLarge ? 1 : quorums.entryChangesMax());
+        boolean areMany = isLarge ? changes.count() > 1 : lastEntryChangeCount(changes) > quorums.entryChangesMax();
         if (spill != null || (areMany && peers.takeChunks())) {
             commitInChunks(overlay, ending, new Chunks(leaders.at, client.writeKind(), spill));
             return;
@@ -179,13 +188,14 @@ public final class EntryCommit implements ChangeSink {
         if (isLarge && ending.hasTrusted() && hasRead(client, changes)) {
             // No entry comes before such a write, so nobody would confirm its reads. The next run asks a quorum.
             local.stamps.layout().forEachOf(client.locks.slot(), SlotStamp::endTrust);
+            ending.passed.forEach(lock -> local.stamps.layout().forEachOf(lock.slot(), SlotStamp::endTrust));
             throw Pause.LATER.restart();
         }
         if (isLarge) {
             writeDirectly(client, overlay, ending);
             return;
         }
-        Draft entry = ending.passed.isEmpty() ? ending.draft(client.writeLevel()) : draftBySlot(ending);
+        Draft entry = isBySlot() ? draftBySlot(ending) : ending.draft(client.writeLevel());
         entry.kind(client.writeKind());
         draft = entry;
         // The client has writes under way from now on, or it would forget their keys.
@@ -332,6 +342,8 @@ public final class EntryCommit implements ChangeSink {
             entry.stamp(new StampSource.Own(slot, draftedSlot.term(), draftedSlot.currentBase()));
         } else if (locks.slot() == key.slot() && locks.shard() == shard) {
             entry.stamp(new StampSource.Own(slot, locks.term(), borrowed == null ? locks.currentBase() : 0));
+        } else if (locks.tied(key.slot()) instanceof HeldLocks.Led lock && lock.shard() == shard) {
+            entry.stamp(new StampSource.Own(slot, lock.term(), borrowed == null ? lock.currentBase() : 0));
         } else {
             LockGrant.Request lock = new LockGrant.Request(key.slot(), shard);
             Stamp stamp = borrowed == null ? Stamp.NONE : borrowed.takeStamp(lock);

@@ -166,12 +166,13 @@ final class EntryEnding implements EntryListener {
 
     private void release(Fate fate) {
         Fate ofChanges = hasWritten && fate.isDone() ? Fate.STORED : fate;
+        BitSet chunked = ofChanges == Fate.STORED && chunks != null ? chunks.changedSlots() : null;
         for (int i = 0; i < passed.size(); i++) {
             HeldLocks.Led lock = passed.get(i);
-            ofChanges.release(local, lock.shard().id, lock.term(), lock.slot());
+            fateOf(lock.slot(), ofChanges, chunked).release(local, lock.shard().id, lock.term(), lock.slot());
         }
         if (shard != null) {
-            ofChanges.release(local, shard.id, term, slot);
+            fateOf(slot, ofChanges, chunked).release(local, shard.id, term, slot);
         }
         if (borrowed != null) {
             switch (ofChanges) {
@@ -180,6 +181,11 @@ final class EntryEnding implements EntryListener {
                 case VOID, UNKNOWN -> borrowed.end(LockGrant.Outcome.IN_DOUBT);
             }
         }
+    }
+
+    /** A slot that chunks have not changed stays in sync. */
+    private static Fate fateOf(int slot, Fate ofChanges, @Nullable BitSet chunked) {
+        return chunked != null && !chunked.get(slot) ? Fate.APPLIED : ofChanges;
     }
 
     private void endUnstamped(LockGrants grants) {

@@ -89,6 +89,7 @@ final class CarryingNode implements AutoCloseable {
                             StreamRates.DEFAULT,
                             NodeOptions.DEFAULT_HELD_ELEMENTS_MAX,
                             NodeOptions.DEFAULT_FORWARDED_MESSAGE_RATE,
+                            NodeOptions.DEFAULT_SOLE_LEADER_RATE,
                             ProtocolVersion.NEWEST),
                     new ClusterNode.Place(
                             store,

@@ -32,6 +32,11 @@ class RouterTest {
         }
 
         @Override
+        public boolean shareSoleLeader(Key one, Key other) {
+            return is(one, "sole") && is(other, "sole");
+        }
+
+        @Override
         public boolean isReplicaOf(Key key) {
             return !is(key, "far");
         }
@@ -123,6 +128,11 @@ class RouterTest {
         leaderless b         | CONTENDED          | no leader
         a b                  | QUEUED             | locks of leaders
         a b                  | QUEUED CONTENDED   | locks of leaders
+        sole1 sole2          |                    | led at 7 by key 0
+        sole1 sole2          | BLIND              | led at 7 by key 0
+        mine-sole1 sole2     | QUEUED             | led here by key 0
+        sole1 sole2          | STAYS              | locks of leaders
+        sole1 sole2 c        | QUEUED             | locks of leaders
                              | CLEARS             | locks of leaders
         sloppy               | CLEARS TRANSACTION | locks of leaders
         """)

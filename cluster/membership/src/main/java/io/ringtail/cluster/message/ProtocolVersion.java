@@ -117,6 +117,9 @@ public final class ProtocolVersion {
     /** From which on LEAD tells that the clients of a member follow the map of slots. */
     public static final int ROUTED_CLIENTS = 14;
 
+    /** From which on LEAD tells that a member offers to lead all shards. */
+    public static final int SOLE_LEADER = 14;
+
     /** From which on a topology may name the followers of each partition. */
     public static final int TEAMS = 14;
 

@@ -32,6 +32,14 @@ public interface Loop extends Executor {
     /** A clock that only goes forward, by which timeouts are measured. */
     long nanoTime();
 
+    /** On the loop: a turn has taken so long by the machine's clock. A loop in simulated time ignores that. */
+    default void countTurn(long nanos) {}
+
+    /** How long all turns of the loop have taken; 0 if nobody counts them. */
+    default long workedNanos() {
+        return 0;
+    }
+
     /**
      * Runs a task that may block for long on another thread, with nothing of the loop's; false when too many wait
      * already.

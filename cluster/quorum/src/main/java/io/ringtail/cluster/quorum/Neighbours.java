@@ -6,6 +6,7 @@ import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.Member;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ final class Neighbours {
     private @Nullable Ring ring;
     private boolean current;
     private int followerIndex = -1;
+    private LongSupplier soleLeaderId = () -> 0;
+    /** Who confirms this node's reads unless another is much faster; -1 if nobody is preferred. */
+    private int partnerIndex = -1;
     /** By member, the number of the look at which it was last looked up. */
     private int[] lookedAt = new int[0];
     private int looks;
@@ -35,6 +39,10 @@ final class Neighbours {
         this.reachability = reachability;
         this.nearness = nearness;
         this.outboxes = outboxes;
+    }
+
+    void preferSoleLeader(LongSupplier memberId) {
+        soleLeaderId = memberId;
     }
 
     /** Has what follows be about {@code of} as it is now. */
@@ -63,6 +71,8 @@ final class Neighbours {
             }
             followerIndex = firstFollower(of);
         }
+        long leaderId = soleLeaderId.getAsLong();
+        partnerIndex = leaderId == 0 || leaderId == selfId ? followerIndex : of.topology().indexOf(leaderId);
         datacenter = of.datacenterOf(selfId);
         current = true;
         looks++;
@@ -86,7 +96,7 @@ final class Neighbours {
             Ring of = Objects.requireNonNull(ring);
             long id = of.topology().members().get(index).id();
             reachable[index] = index == selfIndex || reachability.isReachable(id);
-            costs[index] = index == followerIndex ? nearness.costOfFollower(of, id) : nearness.cost(of, id);
+            costs[index] = index == partnerIndex ? nearness.costOfFollower(of, id) : nearness.cost(of, id);
         }
     }
 
@@ -125,7 +135,7 @@ final class Neighbours {
      * replica before this node takes its place. So all nodes confirm equally much, also beside a busy leader.
      */
     double cost(int index, ReplicaSet replicas) {
-        int place = followerIndex < 0 || replicas.contains(followerIndex) ? 0 : replicas.placeBefore(selfIndex);
+        int place = partnerIndex < 0 || replicas.contains(partnerIndex) ? 0 : replicas.placeBefore(selfIndex);
         Ring of = Objects.requireNonNull(ring);
         return place > 0 && replicas.preference()[place - 1] == index
                 ? nearness.costOfFollower(of, of.topology().members().get(index).id())

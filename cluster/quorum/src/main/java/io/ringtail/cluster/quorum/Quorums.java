@@ -15,6 +15,7 @@ import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,15 @@ public final class Quorums {
         this.reads = new Reads(node, writes, nearness, hedges);
         this.confirmations = new Confirmations(node, writes.sender, hedges, neighbours);
         this.walks = new Walks(node, nearness);
+    }
+
+    /**
+     * Has reads confirmed by the member that leads all shards, because this node writes to it in most turns anyway.
+     *
+     * @param memberId gives 0 while there is none
+     */
+    public void preferSoleLeader(LongSupplier memberId) {
+        neighbours.preferSoleLeader(memberId);
     }
 
     /**

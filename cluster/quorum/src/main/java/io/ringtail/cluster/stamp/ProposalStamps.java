@@ -34,9 +34,22 @@ public final class ProposalStamps {
             case StampSource.Own(SlotStamp slot, long term, long wholeBase) -> {
                 if (slot.issue(term, proposalId) instanceof Stamp stamp) {
                     add(slot, stamp, stamp.base() == wholeBase, true);
+                } else if (wholeBase == 0) {
+                    needsMerge(slot);
                 }
             }
             case StampSource.Borrowed(SlotStamp slot, Stamp stamp, boolean isWhole) -> add(slot, stamp, isWhole, false);
+        }
+    }
+
+    /** A slot that has its stamp already has further changes. */
+    private void needsMerge(SlotStamp slot) {
+        for (int i = items.size() - 1; i >= 0; i--) {
+            Item item = items.get(i);
+            if (item.slot == slot) {
+                items.set(i, new Item(slot, item.stamp, false, item.isIssuedHere));
+                return;
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.ringtail.cluster.transport.Loop;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,7 @@ public final class EventLoopLoop implements Loop {
 
     private final EventLoop eventLoop;
     private final OffloadPool pool;
+    private final AtomicLong workedNanos = new AtomicLong();
 
     public EventLoopLoop(EventLoop eventLoop, OffloadPool pool) {
         this.eventLoop = eventLoop;
@@ -88,6 +90,16 @@ public final class EventLoopLoop implements Loop {
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public void countTurn(long nanos) {
+        workedNanos.setRelease(workedNanos.getPlain() + nanos);
+    }
+
+    @Override
+    public long workedNanos() {
+        return workedNanos.get();
     }
 
     @Override

@@ -172,6 +172,7 @@ public final class ClusterDataSource implements DataSource {
                         ClusterSettings.streamRates(configuration),
                         NodeOptions.DEFAULT_HELD_ELEMENTS_MAX,
                         (int) configuration.number(Settings.FORWARDED_MESSAGE_RATE),
+                        (int) configuration.number(Settings.SOLE_LEADER_RATE),
                         ProtocolVersion.NEWEST),
                 new ClusterNode.Place(
                         store,

@@ -305,6 +305,9 @@ final class LoopTurns implements Turns, CurrentTurn {
             timer.begin(turnNanos + took);
         }
         busyNanos.setRelease(busyNanos.getPlain() + took);
+        if (data.links() instanceof DataLoop links) {
+            links.loop().countTurn(took);
+        }
         if (poll != null) {
             // A turn that waits for other nodes or for the disk leaves the core to them.
             poll.served(hold || execution.isDistributed() ? 0 : clients, turnNanos, took);

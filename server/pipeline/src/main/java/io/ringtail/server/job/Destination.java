@@ -30,7 +30,12 @@ public record Destination(
     /** The way of a batch when this job has joined it; null if the job needs another batch. */
     public @Nullable Way wayInBatch(Destination ofBatch, Way soFar) {
         boolean followsWrites = way == Way.EITHER && soFar == Way.IN_GROUP;
-        if (slot != ofBatch.slot || (memberId != ofBatch.memberId && !followsWrites)) {
+        if (slot != ofBatch.slot) {
+            // A leader takes the lock of a further slot as its group comes to the job.
+            boolean isAlike = isLed && ofBatch.isLed && memberId == ofBatch.memberId && copies == ofBatch.copies;
+            return isAlike && way == Way.IN_GROUP && soFar == Way.IN_GROUP ? way : null;
+        }
+        if (memberId != ofBatch.memberId && !followsWrites) {
             return null;
         }
         if (soFar == Way.EITHER || soFar == way) {

@@ -496,6 +496,11 @@ public final class Settings {
             SettingType.number(10, 1_000_000_000, "messages"),
             "10000",
             "messages with forwarded commands that an event loop takes in a second before it asks for larger ones");
+    public static final Setting SOLE_LEADER_RATE = fixedAtStart(
+            "sole-leader-rate",
+            SettingType.number(0, 1_000_000_000, "writes"),
+            "100",
+            "writes of a node's clients in a second, from which on it may lead a whole cluster of three; 0 for never");
     public static final Setting PEER_COMPRESSION = changeable(
             "peer-compression",
             SettingType.oneOf("none", "datacenters", "all"),

@@ -177,6 +177,7 @@ final class RunningNode implements SimulatedNode {
                         StreamRates.DEFAULT,
                         sizes.heldElementsMax(),
                         sizes.forwardedMessageRate(),
+                        NodeOptions.DEFAULT_SOLE_LEADER_RATE,
                         setup.program().protocolVersion()),
                 new ClusterNode.Place(
                         store,

@@ -4,6 +4,7 @@ import io.ringtail.engine.Store;
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Witnesses;
 import io.ringtail.simulation.SimulatedNode;
+import io.ringtail.simulation.SoleLead;
 import io.ringtail.simulation.node.NodeWaits;
 import io.ringtail.simulation.world.SimulatedWorld;
 import java.io.IOException;
@@ -387,6 +388,9 @@ final class Episodes {
     // ---- the client's work
 
     void work() throws IOException {
+        if (trouble == null && cluster.size() == 3 && world.seed() % 4 == 0 && cluster.flaws.isEmpty()) {
+            journal.note("a sole leader: " + SoleLead.bringAbout(world, cluster.running()));
+        }
         for (int left = EDITS_MAX / 2 + random.nextInt(EDITS_MAX); left > 0; left--) {
             step();
         }

@@ -34,6 +34,7 @@ public final class SimulatedLoop implements Loop {
     private final List<Runnable> turnEnds = new ArrayList<>();
     private final List<Runnable> arrived = new ArrayList<>();
     private long freeAtNanos;
+    private long workedNanos;
     private int offloaded;
     private boolean inTurn;
 
@@ -122,6 +123,12 @@ public final class SimulatedLoop implements Loop {
     /** Makes the present turn so much longer. */
     public void work(long nanos) {
         freeAtNanos = Math.max(freeAtNanos, world.nowNanos()) + nanos;
+        workedNanos += nanos;
+    }
+
+    @Override
+    public long workedNanos() {
+        return workedNanos;
     }
 
     /** How long the work of the present turn still takes. */

@@ -334,8 +334,12 @@ final class JobPlacement {
         try {
             boolean ignored = describeScripts(job);
             boolean isGroupLed = first.client().isLed();
+            Route route = routes.route(job, first.client(), true);
+            if (isGroupLed && route instanceof Route.AtOwner owner && owner.isLed() && owner.memberId() == Places.SELF) {
+                execution.fetcher().leaderLocks.tryFor(first.client(), plan);
+            }
             // Each key of a led job is checked against the locks when the job comes to it.
-            return switch (routes.route(job, first.client(), true)) {
+            return switch (route) {
                 case Route.AtOwner owner ->
                     owner.isLed() == isGroupLed
                             && (owner.isLed() || first.client().locks.holds(owner.slot()));
@@ -372,7 +376,10 @@ final class JobPlacement {
     /** @param slot to be locked; negative for none */
     private JobState fetch(Job job, int slot, boolean isLed) {
         planRecords(job, isLed);
-        boolean isHere = execution.fetcher().fetch(job.client(), plan.keys(), plan.size(), slot, job.host()::resume);
+        Fetcher fetcher = execution.fetcher();
+        boolean isHere = isLed && !Router.haveOneSlot(plan)
+                ? fetcher.fetchTied(job.client(), plan.keys(), plan.size(), job.host()::resume)
+                : fetcher.fetch(job.client(), plan.keys(), plan.size(), slot, job.host()::resume);
         return isHere ? JobState.READY : Wait.CALLBACK;
     }
 

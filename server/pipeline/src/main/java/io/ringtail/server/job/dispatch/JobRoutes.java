@@ -227,7 +227,7 @@ final class JobRoutes {
         return !plan.keysOf(job).isEmpty() && execution.owners().leads(plan.getFirst());
     }
 
-    /** Whether a write of the plan's keys that reads nothing waits in a queue of this node, while its pipeline goes on. */
+    /** Whether a write of the plan's keys that reads nothing waits in a queue, while its pipeline goes on. */
     private boolean leavesBlindly(Job job) {
         return job.command().has(CommandFlag.KEYWISE)
                 && !job.command().has(CommandFlag.OVERWRITES)

@@ -110,6 +110,8 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
     private Stage stage = Stage.EMPTY;
     private @Nullable Job first;
     private long startNanos;
+    /** How many slots of this node the first job has locked for itself. */
+    private int firstLockCount;
 
     GroupCommit(Context context) {
         this.context = context;
@@ -291,6 +293,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         group.clear();
         group.add(job, itsBatch, context.out.writer);
         stage = Stage.STAGING;
+        firstLockCount = client.locks.ledCount();
         if (client.isLocked() && client.trace() == null && isGroupable(job)) {
             group.commitsAsEntry(client.isLed());
             startNanos = context.turns.nanoTime();
@@ -311,6 +314,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         if (line == null) {
             return false;
         }
+        int lockCount = client.locks.ledCount();
         if (line.slot() == JobBatch.NO_SLOT || !context.execution.moveGroupTo(line.slot())) {
             context.lines.putFirst(line);
             return false;
@@ -320,7 +324,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         int sizeBefore = group.size();
         boolean haveAllJoined = addFollowers(line, null);
         if (group.size() == sizeBefore) {
-            dropLastLine();
+            dropLines(lines.size() - 1, lockCount);
         }
         return haveAllJoined;
     }
@@ -413,14 +417,17 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
 
     @Override
     public void restarted() {
-        while (lines.size() > 1) {
-            dropLastLine();
+        if (stage == Stage.STAGING) {
+            stage = Stage.DUE;
+            dropLines(1, firstLockCount);
         }
     }
 
-    private void dropLastLine() {
-        context.execution.fetcher().moveBack(client);
-        context.lines.putFirst(lines.removeLast());
+    private void dropLines(int keptCount, int keptLockCount) {
+        context.execution.fetcher().leaderLocks.keepFirst(client, keptLockCount);
+        while (lines.size() > keptCount) {
+            context.lines.putFirst(lines.removeLast());
+        }
     }
 
     @Override
