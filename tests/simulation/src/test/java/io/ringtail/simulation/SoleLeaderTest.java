@@ -166,6 +166,45 @@ class SoleLeaderTest {
     }
 
     @Test
+    void aBlockedClientIsServedBeforeTheNextCommandOnAFurtherSlot() {
+        try (Stage stage = new Stage(Set.of())) {
+            int leader = gather(stage);
+            CompletableFuture<String> blocked = stage.send(leader, "BLPOP to 0");
+            stage.pass(100);
+
+            assertThat(stage.ask(leader, "RPOPLPUSH from to;LPUSH to x;LREM to 0 x")).isEqualTo("0");
+
+            stage.passUntil(blocked::isDone);
+            assertThat(blocked.join()).contains("x");
+        }
+    }
+
+    @Test
+    void aValueThatIsTooLargeForAnEntryIsWrittenBesideAReadOfAnotherSlot() {
+        try (Stage stage = new Stage(Set.of())) {
+            int leader = gather(stage);
+
+            assertThat(stage.ask(leader, Requests.transaction("EXISTS a", "SETRANGE b 17999999 x")))
+                    .contains("18000000");
+            assertThat(stage.ask(leader, "STRLEN b")).isEqualTo("18000000");
+        }
+    }
+
+    @Test
+    void theLossOfAFollowerMovesNoLeader() {
+        try (Stage stage = new Stage(Set.of())) {
+            int leader = gather(stage);
+            List<MessageType> sent = record(stage);
+
+            stage.crash((leader + 1) % 3, 60_000);
+            stage.pass(5000);
+
+            assertThat(stage.ask((leader + 2) % 3, "MSETNX a 1 b 2")).isEqualTo("1");
+            assertThat(sent).doesNotContain(MessageType.ELECT);
+        }
+    }
+
+    @Test
     void theFollowersOfALostSoleLeaderHaveAllOfItsLastWrite() {
         try (Stage stage = new Stage(Set.of())) {
             int leader = gather(stage);

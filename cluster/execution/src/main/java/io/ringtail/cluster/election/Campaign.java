@@ -195,7 +195,7 @@ public final class Campaign {
         boolean lacksRoom = node.store.lacksRoom();
         int level = demand.level();
         return new Status(isFit(), isSlow() || lacksRoom, lacksRoom, candidacy.isWarmingUp, level,
-                routedClients.prevail(level, reached), load.offersToLeadAlone(), linked, reached, claims);
+                routedClients.prevail(level, reached), load.offersToLeadAlone(level), linked, reached, claims);
     }
 
     private boolean isFit() {

@@ -58,9 +58,10 @@ final class Choice {
                 equals.size() > 1 && status(equals.get(0)).demand() >= status(equals.get(1)).demand() + Demand.LEAD;
         // Clients in cluster mode gain nothing, and the other slots would be led away from their clients.
         boolean takesOver = allSeeAll && oneIsBusy && !status(equals.getFirst()).hasRoutedClients();
-        return new Best(equals, takesOver ? equals.getFirst() : allSeeAll ? offeringId(council, equals) : 0);
+        return new Best(equals, takesOver ? equals.getFirst() : offeringId(council, equals));
     }
 
+    /** That member also chooses itself whomever else it reaches, so the loss of a follower moves no leader. */
     private long offeringId(Council council, List<Long> equals) {
         boolean isOfAll = council.members().size() == ring.topology().members().size();
         return equals.stream()

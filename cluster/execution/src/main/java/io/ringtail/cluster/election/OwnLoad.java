@@ -4,6 +4,7 @@ import io.ringtail.cluster.election.SoleOffer.Writers;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.shard.ShardLoop;
+import io.ringtail.cluster.shard.Status;
 import io.ringtail.cluster.topology.Member;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -35,16 +36,17 @@ final class OwnLoad {
         lookedNanos = at.loop.nanoTime();
     }
 
-    boolean offersToLeadAlone() {
+    /** @param demand the level of this node's own {@link Demand} */
+    boolean offersToLeadAlone(int demand) {
         long nanos = at.loop.nanoTime() - lookedNanos;
         if (nanos >= PERIOD_NANOS) {
             lookedNanos += nanos;
-            look(nanos);
+            look(nanos, demand);
         }
         return offer.isMade() && isEligible();
     }
 
-    private void look(long passedNanos) {
+    private void look(long passedNanos, int demand) {
         long commands = 0;
         long strayCommands = 0;
         long workedNanosMax = 0;
@@ -56,14 +58,17 @@ final class OwnLoad {
             strayCommands += now.strayCommands - earlier.strayCommands;
             workedNanosMax = Math.max(workedNanosMax, now.workedNanos - earlier.workedNanos);
         }
-        offer.secondPassed(writers(commands, strayCommands), (int) Math.min(100, 100 * workedNanosMax / passedNanos));
+        int busyPercent = (int) Math.min(100, 100 * workedNanosMax / passedNanos);
+        offer.secondPassed(writers(commands, strayCommands, demand), busyPercent);
     }
 
-    private Writers writers(long commands, long strayCommands) {
-        if (candidacy.statuses.values().stream().anyMatch(status -> status.hasRoutedClients())) {
+    private Writers writers(long commands, long strayCommands, int demand) {
+        if (candidacy.statuses.values().stream().anyMatch(Status::hasRoutedClients)) {
             return Writers.ROUTED;
         }
-        if (commands < writeRate || candidacy.isWarmingUp || !isEligible()) {
+        // The clients of this node say little about those of a member that writes far more.
+        boolean isOutweighed = candidacy.statuses.values().stream().anyMatch(other -> other.demand() > demand + 1);
+        if (commands < writeRate || isOutweighed || candidacy.isWarmingUp || !isEligible()) {
             return Writers.FEW;
         }
         // Half of the commands of plain clients stray among two members, and two thirds among three.

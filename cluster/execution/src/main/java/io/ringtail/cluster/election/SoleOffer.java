@@ -19,7 +19,7 @@ final class SoleOffer {
     /** Pauses of the clients move no leader. */
     static final int IDLE_SECONDS = 30;
     /** How long it makes no offer after it has had to withdraw one, at first and at most. */
-    static final long REST_SECONDS = TimeUnit.MINUTES.toSeconds(1);
+    static final long REST_SECONDS = 15;
 
     private static final long REST_SECONDS_MAX = TimeUnit.HOURS.toSeconds(1);
 
@@ -64,7 +64,7 @@ final class SoleOffer {
         } else if (idleSeconds >= IDLE_SECONDS) {
             isMade = false;
             changeSeconds = 0;
-        } else {
+        } else if (changeSeconds == 0) {
             // An offer that lasts earns the short rest back.
             nextRestSeconds = Math.max(REST_SECONDS, nextRestSeconds - 1);
         }

@@ -109,18 +109,19 @@ public final class LeaderLocks {
         return true;
     }
 
-    /** Tries the locks of a job that is to join a group. The job fails to join if it comes upon one that is missing. */
-    public void tryFor(ClientState client, List<Key> keys) {
+    /** Tries the locks of a job that is to join a group, unless that group borrows. Returns false if one is refused. */
+    public boolean tryFor(ClientState client, List<Key> keys) {
         HeldLocks held = client.locks;
         for (int i = 0; i < keys.size() && held.slot() >= 0 && held.borrowed() == null; i++) {
             int slot = keys.get(i).slot();
             if (slot != held.slot()) {
                 held.tie();
                 if (!moveTo(client, slot)) {
-                    return;
+                    return false;
                 }
             }
         }
+        return true;
     }
 
     /** Gives back the locks beyond the first {@code count}, because the jobs that they were for are not in the group. */

@@ -92,7 +92,7 @@ final class EntryEnding implements EntryListener {
 
     /** Whether the commands may have read this node's store alone. */
     boolean hasTrusted() {
-        return currentBase != 0 || !passed.isEmpty();
+        return currentBase != 0 || passed.stream().anyMatch(lock -> lock.currentBase() != 0);
     }
 
     /** Has the followers confirm such reads as they accept the entry. */

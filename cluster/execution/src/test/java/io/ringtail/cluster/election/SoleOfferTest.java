@@ -60,7 +60,7 @@ class SoleOfferTest {
             assertThat(secondsUntilChange(failed % 2 == 0 ? Writers.PLAIN : Writers.ROUTED, failed % 2 == 0 ? 100 : 0))
                     .isEqualTo(STEADY_SECONDS);
             assertThat(secondsUntilChange(Writers.PLAIN, 0))
-                    .isBetween(Math.min(3600, REST_SECONDS << failed) * 9 / 10, Math.min(3600, REST_SECONDS << failed) + 3);
+                    .isEqualTo(Math.min(3600, REST_SECONDS << failed) + STEADY_SECONDS);
         }
     }
 

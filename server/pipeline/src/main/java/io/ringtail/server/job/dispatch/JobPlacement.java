@@ -335,8 +335,9 @@ final class JobPlacement {
             boolean ignored = describeScripts(job);
             boolean isGroupLed = first.client().isLed();
             Route route = routes.route(job, first.client(), true);
-            if (isGroupLed && route instanceof Route.AtOwner owner && owner.isLed() && owner.memberId() == Places.SELF) {
-                execution.fetcher().leaderLocks.tryFor(first.client(), plan);
+            boolean isLedHere = route instanceof Route.AtOwner at && at.isLed() && at.memberId() == Places.SELF;
+            if (isGroupLed && isLedHere && !execution.fetcher().leaderLocks.tryFor(first.client(), plan)) {
+                return false;
             }
             // Each key of a led job is checked against the locks when the job comes to it.
             return switch (route) {

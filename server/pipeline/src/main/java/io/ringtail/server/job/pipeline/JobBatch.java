@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Jobs of one client that go to the queue of one slot together. Confined to its event loop.
+ * Jobs of one client that go to the queue of one slot together. Some may be of other slots with the same leader.
+ * Confined to its event loop.
  *
  * <p>Invariant: the jobs are answered in their order. If one is handed back, so are all behind it, and none of these
  * has had an effect.

@@ -7,7 +7,6 @@ import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.server.command.Taking;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
 import io.ringtail.server.job.JobState.HandedBack;
@@ -69,6 +68,9 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         void giveBack(SlotLine line);
 
         void ended(GroupCommit group);
+
+        /** Runs a step in which waiting clients may ask to be {@linkplain Guests#serve served} by a group. */
+        void whileServing(Guests guests, Runnable step);
     }
 
     /** What the groups of one event loop share. */
@@ -102,8 +104,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
 
     private final Group group = new Group();
     private final GroupFate fate;
-    /** Waiting clients that the group has served. They are in no queue. */
-    private final List<JobBatch> guests = new ArrayList<>(0);
+    private final Guests guests;
 
     private final Runnable run = () -> run(true);
 
@@ -116,6 +117,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
     GroupCommit(Context context) {
         this.context = context;
         fate = new GroupFate(context.execution, client, group, this::end);
+        guests = new Guests(context, client, group, this::follow);
         client.staysOnLoop(true);
     }
 
@@ -199,7 +201,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         }
         // A run that has got as far as its commit may have begun a group of writes.
         WriteGroup ignored = client.pending.takeGroup();
-        sendGuestsBack();
+        guests.sendBack();
         if (job.findings().has(Finding.IN_BACKGROUND)) {
             batch.takesLong();
         }
@@ -289,7 +291,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
     public void stage() {
         Job job = Objects.requireNonNull(first);
         JobBatch itsBatch = lines.getFirst().batches.element();
-        sendGuestsBack();
+        guests.sendBack();
         group.clear();
         group.add(job, itsBatch, context.out.writer);
         stage = Stage.STAGING;
@@ -297,7 +299,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         if (client.isLocked() && client.trace() == null && isGroupable(job)) {
             group.commitsAsEntry(client.isLed());
             startNanos = context.turns.nanoTime();
-            serveWaitingClients(job);
+            guests.serveAfter(job, lines.getLast().slot());
             boolean goesOn = addFollowers(lines.getFirst(), itsBatch);
             lines.getFirst().grouped(group.size());
             while (goesOn && !isFull()) {
@@ -338,7 +340,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
                     return false;
                 }
                 group.add(job, batch, context.out.writer);
-                serveWaitingClients(job);
+                guests.serveAfter(job, lines.getLast().slot());
             }
         }
         return true;
@@ -374,45 +376,6 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
                 || context.out.writer.size() >= BYTES_MAX
                 || context.execution.overlay.encodedBytes() >= BYTES_MAX
                 || (group.size() % JOBS_BETWEEN_LOOKS == 0 && context.turns.nanoTime() - startNanos > NANOS_MAX);
-    }
-
-    /** As in Redis, those who wait for elements are served before the next command. */
-    private void serveWaitingClients(Job job) {
-        int slot = lines.getLast().slot();
-        if (slot != JobBatch.NO_SLOT && !job.isRead() && context.blockedClients.hasLines(slot)) {
-            context.blockedClients.serveAtOnce(context.dispatcher.keysOf(job));
-        }
-    }
-
-    /** Whether the jobs of a line are running now. */
-    @Override
-    public boolean isStaging(SlotLine line) {
-        return stage == Stage.STAGING && lines.getLast() == line;
-    }
-
-    /** Runs the job of a waiting client now. Returns false, and the batch never ends, unless it finds something. */
-    @Override
-    public boolean serve(JobBatch waiting) {
-        ReplyWriter writer = context.out.writer;
-        int mark = writer.mark();
-        Job job = waiting.next();
-        if (!follow(job, waiting)) {
-            return false;
-        }
-        if (Taking.isNothing(writer.mark() - mark) || writer.isErrorAt(mark)) {
-            writer.rollback(mark);
-            return false;
-        }
-        group.add(job, waiting, writer);
-        guests.add(waiting);
-        return true;
-    }
-
-    private void sendGuestsBack() {
-        for (int i = 0; i < guests.size(); i++) {
-            guests.get(i).handBack(JobBatch.Rest.MOVED);
-        }
-        guests.clear();
     }
 
     @Override
@@ -460,7 +423,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         switch (failure) {
             case null -> group.answer();
             case Failure.Moved _ -> {
-                sendGuestsBack();
+                guests.sendBack();
                 handBackAll();
             }
             case Failure.Refused _,
@@ -470,7 +433,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
                     Failure.TimedOut _,
                     Failure.Other _ -> group.fail(failure);
         }
-        guests.clear();
+        guests.forget();
         group.clear();
         leaveLines();
     }

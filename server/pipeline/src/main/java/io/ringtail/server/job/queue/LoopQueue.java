@@ -31,6 +31,7 @@ public final class LoopQueue {
     /** Empty on a node that has always been alone. */
     private @Nullable SlotLine[] bySlot = {};
 
+    private @Nullable Guests serving;
     private boolean runsInTurn;
 
     /** The clock at the first arrival of the turn, and again when its jobs begin to run. */
@@ -111,13 +112,9 @@ public final class LoopQueue {
         }
     }
 
-    /** See {@link GroupCommit#serve}. False as well unless a group is running the jobs of that slot. */
+    /** See {@link Guests#serve}. False as well unless a group has just changed a key that clients wait for. */
     public boolean serveInGroup(JobBatch waiting) {
-        SlotLine line = bySlot.length == 0 ? null : bySlot[waiting.slot];
-        return line != null
-                && line.holder() instanceof SlotLine.Holder group
-                && group.isStaging(line)
-                && group.serve(waiting);
+        return serving != null && serving.serve(waiting);
     }
 
     private final class Lines implements GroupCommit.Lines {
@@ -150,6 +147,16 @@ public final class LoopQueue {
             line.release();
             due.addFirst(line);
             runSoon();
+        }
+
+        @Override
+        public void whileServing(Guests guests, Runnable step) {
+            serving = guests;
+            try {
+                step.run();
+            } finally {
+                serving = null;
+            }
         }
 
         @Override

@@ -33,10 +33,6 @@ final class SlotLine {
     /** The group that runs or commits the line's first jobs. */
     interface Holder {
         void batchAdded();
-
-        boolean isStaging(SlotLine line);
-
-        boolean serve(JobBatch waiting);
     }
 
     void begin(int ofSlot) {
