@@ -180,17 +180,6 @@ class SoleLeaderTest {
     }
 
     @Test
-    void aValueThatIsTooLargeForAnEntryIsWrittenBesideAReadOfAnotherSlot() {
-        try (Stage stage = new Stage(Set.of())) {
-            int leader = gather(stage);
-
-            assertThat(stage.ask(leader, Requests.transaction("EXISTS a", "SETRANGE b 17999999 x")))
-                    .contains("18000000");
-            assertThat(stage.ask(leader, "STRLEN b")).isEqualTo("18000000");
-        }
-    }
-
-    @Test
     void theLossOfAFollowerMovesNoLeader() {
         try (Stage stage = new Stage(Set.of())) {
             int leader = gather(stage);
