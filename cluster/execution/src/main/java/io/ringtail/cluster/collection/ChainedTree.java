@@ -136,10 +136,9 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
         return use(changes ? found.hlc() : 0);
     }
 
-    /** A tree that fits into its header costs no more than a delta would. */
     private boolean suits(CachedTree found, boolean changes) {
         Chain chain = header.chain();
-        return (header.head().hasPages() || !chain.isEmpty())
+        return (!chain.isEmpty() || header.head().pagedCount() >= limits.pagedCountMin())
                 && !(changes && limits.isOverdue(chain))
                 && !rules.needsPages()
                 && rules.takesChain(found.key())

@@ -259,7 +259,7 @@ public final class Campaign {
         statuses.put(node.selfId, own);
         Routes routes = new Routes(node.shardCount());
         forEachClaim(shards, statuses.values(), routes::add);
-        routes.findSoleLeaders(shards);
+        routes.complete(shards);
         node.primaries.look(shards, routes, own.reached(), at.loop.nanoTime());
         node.setRoutes(routes);
         if (node.leaderlessCount() == 0) {

@@ -268,11 +268,11 @@ public final class SlotOwners {
 
         @Override
         public long leader(Key key) {
-            Shard shard = local.shards().of(key);
-            long leader = leader(shard);
+            Shards shards = local.shards();
+            long leader = placeOf(local.routes().servingId(shards.table(key), shards.partition(key)));
             RequestTrace trace = client.trace();
             if (trace != null) {
-                Claim.trace(trace, local.routes().of(shard));
+                Claim.trace(trace, local.routes().of(shards.of(key)));
             }
             if (leader == NOBODY) {
                 peers.quorums().checkWritable(key, ConsistencyLevel.QUORUM);
@@ -281,8 +281,15 @@ public final class SlotOwners {
         }
 
         long leader(Shard shard) {
-            Claim claim = peers.leaders().at.leader(local.routes(), shard);
-            return claim == null ? NOBODY : claim.memberId() == peers.selfId() ? SELF : claim.memberId();
+            return placeOf(local.routes().servingId(shard));
+        }
+
+        /** @param leaderId 0 for none */
+        private long placeOf(long leaderId) {
+            if (leaderId == peers.selfId()) {
+                return SELF;
+            }
+            return leaderId != 0 && peers.leaders().at.speaksWith(leaderId) ? leaderId : NOBODY;
         }
 
         /** While all is well, jobs of all levels meet at the leader's lock. */

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.shard;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,8 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** The latest claim to each shard among the members that this node reaches. Immutable once it is published. */
 public final class Routes {
 
+    /** @param ids by partition */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Leaders(long[] ids, long soleId) {}
+
     private final @Nullable Claim[] byNumber;
-    private final Map<Shards.Table, Long> soleLeaders = new IdentityHashMap<>(2);
+    private final Map<Shards.Table, Leaders> byTable = new IdentityHashMap<>(2);
     private long soleLeaderId;
 
     public Routes(int shardCount) {
@@ -28,26 +33,32 @@ public final class Routes {
     }
 
     /** Follows the last {@link #add}. */
-    public void findSoleLeaders(Shards shards) {
+    public void complete(Shards shards) {
         for (Shards.Table table : shards.tables) {
-            long leaderId = servingId(table.seats[0].shard());
-            for (int i = 1; leaderId != 0 && i < table.seats.length; i++) {
-                leaderId = servingId(table.seats[i].shard()) == leaderId ? leaderId : 0;
-            }
-            if (leaderId != 0) {
-                soleLeaders.put(table, leaderId);
-                soleLeaderId = leaderId;
-            }
+            long[] ids = Arrays.stream(table.seats)
+                    .mapToLong(seat -> servingId(seat.shard()))
+                    .toArray();
+            long soleId = Arrays.stream(ids).allMatch(id -> id == ids[0]) ? ids[0] : 0;
+            byTable.put(table, new Leaders(ids, soleId));
+            soleLeaderId = soleId == 0 ? soleLeaderId : soleId;
         }
     }
 
-    private long servingId(Shard shard) {
+    /** The member that grants the locks of a shard; 0 if there is none. */
+    public long servingId(Shard shard) {
         return of(shard) instanceof Claim claim && claim.isServing() ? claim.memberId() : 0;
+    }
+
+    /** The same without a look at the objects of the shard, each of which would cost a write a cache miss. */
+    public long servingId(Shards.Table table, int partition) {
+        return byTable.get(table) instanceof Leaders leaders
+                ? leaders.ids[partition]
+                : servingId(table.seats[partition].shard());
     }
 
     /** The member that leads all shards of some keyspaces; 0 if there is none. */
     public long soleLeaderOf(Shards.Table table) {
-        return soleLeaders.getOrDefault(table, 0L);
+        return byTable.get(table) instanceof Leaders leaders ? leaders.soleId : 0;
     }
 
     /** The same for any keyspaces. */

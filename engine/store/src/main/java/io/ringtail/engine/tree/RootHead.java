@@ -22,8 +22,9 @@ public final class RootHead {
         return this;
     }
 
-    public boolean hasPages() {
-        return page.get(page.position()) != 0;
+    /** How many keys its pages have. */
+    public long pagedCount() {
+        return PageFormat.countBeneath(page);
     }
 
     /** Whether the tree may have something that a deletion of the whole collection has seen. */
