@@ -27,7 +27,10 @@ class SoleLeaderTest {
         assertThat(stage.bringAboutSoleLeader()).isTrue();
         stage.awaitSync();
         long leaderId = stage.node(0).leadership().routes().soleLeaderId();
-        return IntStream.range(0, 3).filter(node -> stage.memberId(node) == leaderId).findFirst().orElseThrow();
+        return IntStream.range(0, 3)
+                .filter(node -> stage.memberId(node) == leaderId)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Counts the requests between nodes from now on. */
@@ -89,7 +92,8 @@ class SoleLeaderTest {
             int follower = (gather(stage) + 1) % 3;
             List<MessageType> sent = record(stage);
 
-            assertThat(stage.ask(follower, "LPUSH from x;RPOPLPUSH from to;RPOP to")).isEqualTo("x");
+            assertThat(stage.ask(follower, "LPUSH from x;RPOPLPUSH from to;RPOP to"))
+                    .isEqualTo("x");
             stage.pass(10);
 
             assertThat(sent).filteredOn(MessageType.PROPOSE::equals).hasSize(2);
@@ -115,7 +119,10 @@ class SoleLeaderTest {
             }
 
             // The other follower is asked too if the leader is late.
-            assertThat(asked).hasSizeLessThan(24).filteredOn(node -> node == leader).hasSize(20);
+            assertThat(asked)
+                    .hasSizeLessThan(24)
+                    .filteredOn(node -> node == leader)
+                    .hasSize(20);
         }
     }
 
@@ -172,7 +179,8 @@ class SoleLeaderTest {
             CompletableFuture<String> blocked = stage.send(leader, "BLPOP to 0");
             stage.pass(100);
 
-            assertThat(stage.ask(leader, "RPOPLPUSH from to;LPUSH to x;LREM to 0 x")).isEqualTo("0");
+            assertThat(stage.ask(leader, "RPOPLPUSH from to;LPUSH to x;LREM to 0 x"))
+                    .isEqualTo("0");
 
             stage.passUntil(blocked::isDone);
             assertThat(blocked.join()).contains("x");

@@ -86,7 +86,8 @@ final class OwnLoad {
         }
         for (Member member : ring.topology().members()) {
             // An older member would not hear of the offer, and would choose another leader.
-            boolean hears = member.id() > at.node.selfId && at.calls.version(member.id()) >= ProtocolVersion.SOLE_LEADER;
+            boolean hears =
+                    member.id() > at.node.selfId && at.calls.version(member.id()) >= ProtocolVersion.SOLE_LEADER;
             if (member.id() != at.node.selfId && !hears) {
                 return false;
             }

@@ -1,5 +1,7 @@
 package io.ringtail.server.peer;
 
+import io.ringtail.server.loop.Chances;
+
 /**
  * Decides whether the messages of a turn <i>linger</i>: the loop looks at its sockets once more, without waiting, and
  * they leave with what that brings. The clients that a turn has answered are often back by then, and a write costs both
@@ -12,9 +14,6 @@ final class Lingering {
 
     /** After so many first looks in a row that have brought nothing, the loop has too few clients for it to pay. */
     static final int IN_VAIN_MAX = 8;
-
-    /** It tries again once in so many turns. */
-    static final int TURNS_BETWEEN_TRIES = 16;
 
     /** What to do with the queued messages at the end of a turn. */
     enum Step {
@@ -30,11 +29,10 @@ final class Lingering {
         AFTER_LOOK
     }
 
+    private final Chances chances = new Chances(IN_VAIN_MAX);
     private Stage stage = Stage.NONE;
     private int queuedBefore;
     private int looks;
-    private int inVain;
-    private int turnsToSkip;
 
     /** @param queued messages of all links */
     Step endTurn(int queued, boolean mayLinger) {
@@ -43,17 +41,13 @@ final class Lingering {
         }
         boolean hasGrown = queued > queuedBefore;
         if (stage == Stage.AFTER_LOOK && looks == 1) {
-            inVain = hasGrown ? 0 : Math.min(inVain + 1, IN_VAIN_MAX);
-            turnsToSkip = inVain == IN_VAIN_MAX ? TURNS_BETWEEN_TRIES : 0;
+            chances.waited(hasGrown);
         }
-        if (mayLinger && hasGrown && looks < LOOKS_MAX) {
-            if (turnsToSkip == 0) {
-                stage = Stage.BEFORE_LOOK;
-                queuedBefore = queued;
-                looks++;
-                return Step.LINGER;
-            }
-            turnsToSkip--;
+        if (mayLinger && hasGrown && looks < LOOKS_MAX && chances.take()) {
+            stage = Stage.BEFORE_LOOK;
+            queuedBefore = queued;
+            looks++;
+            return Step.LINGER;
         }
         stage = Stage.NONE;
         queuedBefore = 0;

@@ -2,6 +2,7 @@ package io.ringtail.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.server.loop.Chances;
 import io.ringtail.server.peer.Lingering.Step;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +41,7 @@ final class LingeringTest {
         for (int i = 0; i < Lingering.IN_VAIN_MAX; i++) {
             lingerInVain();
         }
-        for (int i = 0; i < Lingering.TURNS_BETWEEN_TRIES; i++) {
+        for (int i = 0; i < Chances.BETWEEN_TRIES; i++) {
             assertThat(lingering.endTurn(1, true)).isEqualTo(Step.SEND);
         }
         lingerAndGain();

@@ -32,6 +32,8 @@ import redis.clients.jedis.args.ListDirection;
 final class ChainsTest {
     private static final int NODES = 3;
     private static final int PIPELINE = 16;
+    /** A list of so many elements has enough of them in pages to get a chain. */
+    private static final int CHAINED_COUNT = 640;
 
     private LocalCluster cluster;
     private Jedis client;
@@ -92,7 +94,7 @@ final class ChainsTest {
 
     @Test
     void aCheckpointIsNoChangeForWatchButADeltaAndAnExpiryAre() {
-        pushElements("watched", 48);
+        pushElements("watched", CHAINED_COUNT);
         try (Jedis watcher = connect(1)) {
             List<Runnable> changes = List.of(() -> client.rpush("watched", "x"), () -> {
                 client.expire("watched", 10_000);
@@ -104,9 +106,11 @@ final class ChainsTest {
                 assertThat(length(watcher.multi())).isNull();
             }
             client.rpush("watched", "y");
+            cluster.await(
+                    "a chain", () -> !TreeHeader.chain(header(0, "watched")).isEmpty());
             watcher.watch("watched");
             checkpoint("watched");
-            assertThat(length(watcher.multi())).containsExactly(50L);
+            assertThat(length(watcher.multi())).containsExactly(CHAINED_COUNT + 2L);
         }
     }
 
@@ -116,8 +120,25 @@ final class ChainsTest {
     }
 
     @Test
+    void aSmallTreeGetsPagesAndNoChain() throws IOException {
+        pushElements("small", 400);
+        repeat(320, (pipeline, _) -> pipeline.lmove("small", "small", ListDirection.LEFT, ListDirection.RIGHT));
+        assertThat(client.lindex("small", 0)).startsWith("320-");
+        Key small = keyOf("small");
+        int pageCount = 0;
+        try (StoreSession session = cluster.store(0).session();
+                RecordCursor all = session.scan(small.token(), small.token())) {
+            while (all.next()) {
+                assertThat(Delta.isKey(all.key())).isFalse();
+                pageCount += all.key().hasSubkey() ? 1 : 0;
+            }
+        }
+        assertThat(pageCount).isPositive();
+    }
+
+    @Test
     void aLongChainThatIsOnlyReadGetsACheckpoint() {
-        pushElements("loaded", 48);
+        pushElements("loaded", CHAINED_COUNT);
         checkpoint("loaded");
         client.rpush("loaded", Collections.nCopies(1000, "-".repeat(100)).toArray(String[]::new));
         cluster.await(
@@ -126,8 +147,8 @@ final class ChainsTest {
                 Jedis third = connect(2)) {
             cluster.await("a checkpoint", () -> {
                 for (int i = 0; i < 50; i++) {
-                    assertThat(second.llen("loaded")).isEqualTo(1048);
-                    assertThat(third.llen("loaded")).isEqualTo(1048);
+                    assertThat(second.llen("loaded")).isEqualTo(CHAINED_COUNT + 1000);
+                    assertThat(third.llen("loaded")).isEqualTo(CHAINED_COUNT + 1000);
                 }
                 return TreeHeader.chain(header(0, "loaded")).isEmpty();
             });
@@ -136,8 +157,8 @@ final class ChainsTest {
 
     @Test
     void checkpointsComeByThemselvesAndTablesKeepNoDeltaThatPagesContain() throws IOException {
-        pushElements("queue", 48);
-        repeat(1600, (pipeline, _) -> pipeline.lmove("queue", "queue", ListDirection.LEFT, ListDirection.RIGHT));
+        repeat(CHAINED_COUNT, (pipeline, i) -> pipeline.rpush("queue", Integer.toString(1000 + i)));
+        repeat(3200, (pipeline, _) -> pipeline.lmove("queue", "queue", ListDirection.LEFT, ListDirection.RIGHT));
         cluster.await(
                 "a short chain", () -> TreeHeader.chain(header(0, "queue")).bytes() < 64 << 10);
         checkpoint("queue");
@@ -154,7 +175,7 @@ final class ChainsTest {
                 pageCount += all.key().hasSubkey() && all.record().isLive(0) ? 1 : 0;
             }
         }
-        assertThat(pageCount).as("pages of 6 KB of elements").isBetween(1, 8);
+        assertThat(pageCount).as("pages of 18 KB of elements").isBetween(5, 14);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ringtail.server.conversation;
 
+import io.ringtail.server.loop.Chances;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -17,9 +18,6 @@ final class LastSteps {
 
     /** Far clients are not back in time, and each wait for them costs a write of the log. */
     static final int IN_VAIN_MAX = 4;
-
-    /** After {@link #IN_VAIN_MAX} waits in a row that were in vain, it passes over so many chances before a try. */
-    static final int CHANCES_BETWEEN_TRIES = 16;
 
     /** What a turn has to do with clients. */
     enum Clients {
@@ -40,9 +38,8 @@ final class LastSteps {
     private final Executor afterNextLook;
     private final Runnable beginTurn;
     private final Runnable looked = this::looked;
+    private final Chances chances = new Chances(IN_VAIN_MAX);
     private Stage stage = Stage.DUE;
-    private int inVainCount;
-    private int chancesToPass;
 
     LastSteps(Executor afterNextLook, Runnable beginTurn) {
         this.afterNextLook = afterNextLook;
@@ -59,7 +56,7 @@ final class LastSteps {
 
     /** Runs the steps, and those that they add, unless they are put off. */
     void endTurn(Clients clients) {
-        if (stage == Stage.DUE && clients == Clients.EXPECTED && !steps.isEmpty() && takesChance()) {
+        if (stage == Stage.DUE && clients == Clients.EXPECTED && !steps.isEmpty() && chances.take()) {
             stage = Stage.PUT_OFF;
             afterNextLook.execute(looked);
         }
@@ -68,18 +65,9 @@ final class LastSteps {
         }
         if (stage != Stage.DUE) {
             stage = Stage.DUE;
-            inVainCount = clients == Clients.SERVED ? 0 : Math.min(inVainCount + 1, IN_VAIN_MAX);
-            chancesToPass = inVainCount == IN_VAIN_MAX ? CHANCES_BETWEEN_TRIES : 0;
+            chances.waited(clients == Clients.SERVED);
         }
         runAll();
-    }
-
-    private boolean takesChance() {
-        if (chancesToPass == 0) {
-            return true;
-        }
-        chancesToPass--;
-        return false;
     }
 
     private void looked() {

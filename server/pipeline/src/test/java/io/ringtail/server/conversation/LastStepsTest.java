@@ -3,6 +3,7 @@ package io.ringtail.server.conversation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.server.conversation.LastSteps.Clients;
+import io.ringtail.server.loop.Chances;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ final class LastStepsTest {
         for (int i = 0; i < LastSteps.IN_VAIN_MAX; i++) {
             assertThat(waitsFor(Clients.NONE)).isTrue();
         }
-        for (int i = 0; i < LastSteps.CHANCES_BETWEEN_TRIES; i++) {
+        for (int i = 0; i < Chances.BETWEEN_TRIES; i++) {
             assertThat(waitsFor(Clients.NONE)).isFalse();
         }
         assertThat(waitsFor(Clients.SERVED)).isTrue();

@@ -44,7 +44,9 @@ record ClusterSections(Services services) {
                 .add("cluster_members", isMember ? topology.members().size() : 0)
                 .add("cluster_members_down", node.liveness().downCount())
                 .add("cluster_linearizable", node.leadership().isActive() ? 1 : 0)
-                .add("cluster_partitions_led", node.leadership().routes().of(node.selfId()).size())
+                .add(
+                        "cluster_partitions_led",
+                        node.leadership().routes().of(node.selfId()).size())
                 .add("cluster_partitions_leaderless", node.leadership().leaderlessCount())
                 .add("cluster_term_changes", node.leadership().log.termChanges.get())
                 .add("cluster_partitions", topology.partitions())

@@ -304,9 +304,9 @@ class PipelineTest {
         incr 1 2;ping;get 1;get 2  | ping             | incr 1 2;get 1
         incr 1;incr 2 3;get 1      | ''               | incr 1;get 1 / incr 2 3
             incr 1 2;incr 3 4;get 5       | get 5                  | incr 1 2 / incr 3 4
-            incr 1 2;incr 2;get 3         | get 3                  | incr 1 2
+            incr 1 2;incr 2;get 3         | get 3                  | incr 1 2;incr 2
             incr 1 2;set 2;get 3          | ''                     | incr 1 2
-            incr 1 2;incr 2;incr 2;incr 2;ping;incr 2;get 3 | ping | incr 1 2
+            incr 1 2;incr 2;incr 2;incr 2;ping;incr 2;get 3 | ping | incr 1 2;incr 2;incr 2;incr 2
             incr 1 2;incr 3 2;get 4       | ''                     | incr 1 2
         """)
     void aJobWaitsOnlyForJobsThatMayTouchItsSlots(String requests, String ran, String sent) {
