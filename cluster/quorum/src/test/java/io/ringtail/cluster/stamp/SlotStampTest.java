@@ -3,6 +3,8 @@ package io.ringtail.cluster.stamp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
+import io.ringtail.cluster.quorum.QuorumWorld;
+import io.ringtail.cluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -164,6 +166,18 @@ final class SlotStampTest {
         assertThat(follower.isConfirmedBy(leader.report(), TERM + 1)).isTrue();
         follower.trust(stamp.base(), TERM + 1);
         assertThat(follower.next(TERM + 1)).isEqualTo(new Stamp(stamp.base(), 2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aProposalReplacesTheRecordsOfASlotOnlyIfAllItsDraftsWereMadeOfWholeRecords(boolean isSecondWhole) {
+        ProposalStamps stamps = new ProposalStamps(new StampLayout(Ring.of(QuorumWorld.topology(3, 1))));
+        stamps.take(new StampSource.Own(leader, TERM, leader.base()), 1);
+        stamps.take(new StampSource.Own(leader, TERM, isSecondWhole ? leader.base() : 0), 1);
+
+        stamps.beginStoring();
+
+        assertThat(leader.takesWhole()).isEqualTo(isSecondWhole);
     }
 
     @Test
