@@ -69,8 +69,8 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
 
         void ended(GroupCommit group);
 
-        /** Runs a step in which waiting clients may ask to be {@linkplain Guests#serve served} by a group. */
-        void whileServing(Guests guests, Runnable step);
+        /** Runs a step in which waiting clients may ask to be {@linkplain GroupWaiters#serve served} by a group. */
+        void whileServing(GroupWaiters waiters, Runnable step);
     }
 
     /** What the groups of one event loop share. */
@@ -104,7 +104,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
 
     private final Group group = new Group();
     private final GroupFate fate;
-    private final Guests guests;
+    private final GroupWaiters waiters;
 
     private final Runnable run = () -> run(true);
 
@@ -117,7 +117,9 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
     GroupCommit(Context context) {
         this.context = context;
         fate = new GroupFate(context.execution, client, group, this::end);
-        guests = new Guests(context, client, group, this::follow);
+        GroupWaiters.Context ofWaiters = new GroupWaiters.Context(
+                context.dispatcher, context.out, context.blockedClients, context.lines::whileServing);
+        waiters = new GroupWaiters(ofWaiters, client, group, this::follow);
         client.staysOnLoop(true);
     }
 
@@ -201,7 +203,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         }
         // A run that has got as far as its commit may have begun a group of writes.
         WriteGroup ignored = client.pending.takeGroup();
-        guests.sendBack();
+        waiters.sendBack();
         if (job.findings().has(Finding.IN_BACKGROUND)) {
             batch.takesLong();
         }
@@ -291,7 +293,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
     public void stage() {
         Job job = Objects.requireNonNull(first);
         JobBatch itsBatch = lines.getFirst().batches.element();
-        guests.sendBack();
+        waiters.sendBack();
         group.clear();
         group.add(job, itsBatch, context.out.writer);
         stage = Stage.STAGING;
@@ -299,7 +301,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         if (client.isLocked() && client.trace() == null && isGroupable(job)) {
             group.commitsAsEntry(client.isLed());
             startNanos = context.turns.nanoTime();
-            guests.serveAfter(job, lines.getLast().slot());
+            waiters.serveAfter(job, lines.getLast().slot());
             boolean goesOn = addFollowers(lines.getFirst(), itsBatch);
             lines.getFirst().grouped(group.size());
             while (goesOn && !isFull()) {
@@ -340,7 +342,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
                     return false;
                 }
                 group.add(job, batch, context.out.writer);
-                guests.serveAfter(job, lines.getLast().slot());
+                waiters.serveAfter(job, lines.getLast().slot());
             }
         }
         return true;
@@ -423,7 +425,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
         switch (failure) {
             case null -> group.answer();
             case Failure.Moved _ -> {
-                guests.sendBack();
+                waiters.sendBack();
                 handBackAll();
             }
             case Failure.Refused _,
@@ -433,7 +435,7 @@ final class GroupCommit implements Job.Host, Followers, SlotLine.Holder {
                     Failure.TimedOut _,
                     Failure.Other _ -> group.fail(failure);
         }
-        guests.forget();
+        waiters.forget();
         group.clear();
         leaveLines();
     }

@@ -31,7 +31,7 @@ public final class LoopQueue {
     /** Empty on a node that has always been alone. */
     private @Nullable SlotLine[] bySlot = {};
 
-    private @Nullable Guests serving;
+    private @Nullable GroupWaiters serving;
     private boolean runsInTurn;
 
     /** The clock at the first arrival of the turn, and again when its jobs begin to run. */
@@ -112,7 +112,7 @@ public final class LoopQueue {
         }
     }
 
-    /** See {@link Guests#serve}. False as well unless a group has just changed a key that clients wait for. */
+    /** See {@link GroupWaiters#serve}. False as well unless a group has just changed a key that clients wait for. */
     public boolean serveInGroup(JobBatch waiting) {
         return serving != null && serving.serve(waiting);
     }
@@ -150,8 +150,8 @@ public final class LoopQueue {
         }
 
         @Override
-        public void whileServing(Guests guests, Runnable step) {
-            serving = guests;
+        public void whileServing(GroupWaiters waiters, Runnable step) {
+            serving = waiters;
             try {
                 step.run();
             } finally {

@@ -5,24 +5,34 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.job.Job;
+import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.JobBatch;
+import io.ringtail.server.waiting.BlockedClients;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 
 /**
  * The blocked clients that a group serves. As in Redis, those who wait for elements are served before the next command.
  * They are in no queue. Reused with its {@link GroupCommit}; confined to its event loop.
  */
-final class Guests {
-    private final GroupCommit.Context context;
+final class GroupWaiters {
+    /** What they need of their event loop. */
+    record Context(
+            Dispatcher dispatcher,
+            GroupWriter out,
+            BlockedClients blockedClients,
+            BiConsumer<GroupWaiters, Runnable> whileServing) {}
+
+    private final Context context;
     private final ClientState client;
     private final Group group;
     private final BiPredicate<Job, JobBatch> follow;
     private final List<JobBatch> served = new ArrayList<>(0);
 
     /** @param follow runs a job on the changes of the group; false if it cannot join */
-    Guests(GroupCommit.Context context, ClientState client, Group group, BiPredicate<Job, JobBatch> follow) {
+    GroupWaiters(Context context, ClientState client, Group group, BiPredicate<Job, JobBatch> follow) {
         this.context = context;
         this.client = client;
         this.group = group;
@@ -37,7 +47,7 @@ final class Guests {
         boolean hasOnlyThatSlot = !client.locks.areTied() && client.locks.slot() == slot;
         if (hasOnlyThatSlot ? context.blockedClients().hasLines(slot) : mayBeAwaited(job)) {
             List<Key> keys = context.dispatcher().keysOf(job);
-            context.lines().whileServing(this, () -> context.blockedClients().serveAtOnce(keys));
+            context.whileServing().accept(this, () -> context.blockedClients().serveAtOnce(keys));
         }
     }
 
