@@ -138,7 +138,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
 
     private boolean suits(CachedTree found, boolean changes) {
         Chain chain = header.chain();
-        return (!chain.isEmpty() || header.head().pagedCount() >= limits.pagedCountMin())
+        return (!chain.isEmpty() || header.head().hasLeaves(limits.leavesMin()))
                 && !(changes && limits.isOverdue(chain))
                 && !rules.needsPages()
                 && rules.takesChain(found.key())

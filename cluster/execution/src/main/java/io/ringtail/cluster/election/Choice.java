@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Which replica should lead a shard. All nodes choose alike from the {@link Status}es: the highest rank, then a far
- * greater {@link Demand}, then a {@link SoleOffer}, then the order of preference. No demand draws a leader away from its
- * home. Made for one look at all shards; confined to its thread.
+ * greater {@link Demand}, then a {@link SoleOffer}, then the order of preference. No demand draws a leader away from
+ * its home. Made for one look at all shards; confined to its thread.
  */
 final class Choice {
 

@@ -124,7 +124,7 @@ public final class LeaderLocks {
         return true;
     }
 
-    /** Gives back the locks beyond the first {@code count}, because the jobs that they were for are not in the group. */
+    /** Gives back the locks beyond the first {@code count}, because their jobs are not in the group. */
     public void keepFirst(ClientState client, int count) {
         while (client.locks.ledCount() > count) {
             int slot = client.locks.slot();

@@ -13,8 +13,8 @@ import java.util.Set;
  * @param maxDriftMillis how far ahead of this node's clock others may be
  * @param heldElementsMax of a collection that is one record
  * @param forwardedMessageRate messages with forwarded commands that a loop takes in a second before it paces them
- * @param soleLeaderRate writes of its own clients in a second, from which on the node may offer to lead all shards; 0 if
- *     it never does
+ * @param soleLeaderRate writes of its own clients in a second, from which on the node may offer to lead all shards; 0
+ *     if it never does
  * @param protocolVersion the newest version of the node protocol that this node speaks
  */
 public record NodeOptions(

@@ -95,22 +95,6 @@ final class PageFormat {
         return new Page(height, run.read(in.array(), in.arrayOffset() + in.position(), in.remaining()), children);
     }
 
-    /** How many keys the children of a page have. Leaves the buffer as it is. */
-    static long countBeneath(ByteBuffer page) {
-        check(page.remaining() >= 2, "it is cut off");
-        long count = 0;
-        int at = page.position() + 2;
-        for (int left = page.get(at - 1) & 0xFF; left > 0; left--) {
-            check(page.limit() - at >= CHILD_SIZE, "a child is cut off");
-            count += page.getLong(at);
-            at += CHILD_SIZE;
-            int size = page.getInt(at - Integer.BYTES);
-            check(size >= 0 && size <= page.limit() - at, "a key is cut off");
-            at += size;
-        }
-        return count;
-    }
-
     static void check(boolean isSo, String otherwise) {
         if (!isSo) {
             throw new IllegalArgumentException("malformed page: " + otherwise);

@@ -18,13 +18,14 @@ public final class RootHead {
         summary = size == summary.length ? summary : new long[size];
         page = root.duplicate();
         PageFormat.readRootHead(page, writers, summary);
-        PageFormat.check(page.hasRemaining(), "it is cut off");
+        PageFormat.check(page.remaining() >= 2, "it is cut off");
         return this;
     }
 
-    /** How many keys its pages have. */
-    public long pagedCount() {
-        return PageFormat.countBeneath(page);
+    /** Whether the tree has at least so many leaves beneath its root. One of several levels is taken to have them. */
+    public boolean hasLeaves(int count) {
+        int height = page.get(page.position()) & 0xFF;
+        return height > 1 || (height == 1 && (page.get(page.position() + 1) & 0xFF) >= count);
     }
 
     /** Whether the tree may have something that a deletion of the whole collection has seen. */

@@ -1,8 +1,8 @@
 package io.ringtail.server.loop;
 
 /**
- * Decides whether a loop takes a chance to wait for its clients. After some waits in a row that have brought nothing, it
- * only tries now and then. Confined to its loop.
+ * Decides whether a loop takes a chance to wait for its clients. After some waits in a row that have brought nothing,
+ * it only tries now and then. Confined to its loop.
  */
 public final class Chances {
     public static final int BETWEEN_TRIES = 16;

@@ -32,7 +32,7 @@ import redis.clients.jedis.args.ListDirection;
 final class ChainsTest {
     private static final int NODES = 3;
     private static final int PIPELINE = 16;
-    /** A list of so many elements has enough of them in pages to get a chain. */
+    /** A list of so many elements has enough leaves to get a chain. */
     private static final int CHAINED_COUNT = 640;
 
     private LocalCluster cluster;
@@ -121,9 +121,9 @@ final class ChainsTest {
 
     @Test
     void aSmallTreeGetsPagesAndNoChain() throws IOException {
-        pushElements("small", 400);
+        pushElements("small", 48);
         repeat(320, (pipeline, _) -> pipeline.lmove("small", "small", ListDirection.LEFT, ListDirection.RIGHT));
-        assertThat(client.lindex("small", 0)).startsWith("320-");
+        assertThat(client.lindex("small", 0)).startsWith(320 % 48 + "-");
         Key small = keyOf("small");
         int pageCount = 0;
         try (StoreSession session = cluster.store(0).session();
