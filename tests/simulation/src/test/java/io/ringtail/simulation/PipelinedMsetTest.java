@@ -3,7 +3,6 @@ package io.ringtail.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.topology.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,21 +20,18 @@ final class PipelinedMsetTest {
     void aLaterOneAsksForItsLocksBeforeTheFirstHasAny(int nodes) {
         try (Stage stage = new Stage(Set.of(), nodes)) {
             List<String> keys = stage.keysLedBy(B);
-            List<List<String>> requests = List.of(
-                    List.of("MSET", keys.get(0), "first", keys.get(1), "first"),
-                    List.of("MSET", keys.get(2), "second", keys.get(3), "second"),
-                    List.of("GET", keys.get(3)));
+            String requests = "MSET %s first %s first;MSET %s second %s second;GET %4$s".formatted(keys.toArray());
             stage.awaitSync();
             List<MessageType> sent = new ArrayList<>();
             stage.lose((from, to, type) -> from == A && to == B && !sent.add(type));
             stage.cut(B, A, true);
 
-            List<String> replies = pipeline(stage, requests);
+            List<String> replies = stage.pipeline(A, requests);
             stage.passUntil(() -> sent.contains(MessageType.LOCK));
             stage.pass(2);
             assertThat(sent).filteredOn(MessageType.LOCK::equals).hasSize(2);
             stage.cut(B, A, false);
-            stage.passUntil(() -> replies.size() == requests.size());
+            stage.passUntil(() -> replies.size() == 3);
 
             assertThat(replies).containsExactly("OK", "OK", "second");
         }
@@ -50,25 +46,11 @@ final class PipelinedMsetTest {
             List<MessageType> sent = new ArrayList<>();
             stage.lose((from, _, type) -> from == A && !sent.add(type));
 
-            List<String> replies = pipeline(
-                    stage,
-                    List.of(
-                            List.of("MSET", keys.get(0), "first", keys.get(1), "first"),
-                            List.of("SET", keys.get(0), "second")));
+            List<String> replies = stage.pipeline(A, "MSET %s first %s first;SET %1$s second".formatted(keys.toArray()));
             stage.passUntil(() -> replies.size() == 2);
 
             assertThat(sent).contains(MessageType.SUBMIT).doesNotContain(MessageType.JOBS);
             assertThat(stage.ask(B, "GET " + keys.get(0))).isEqualTo("second");
         }
-    }
-
-    /** Returns the list to which the replies will be added. */
-    private static List<String> pipeline(Stage stage, List<List<String>> requests) {
-        List<String> replies = new ArrayList<>();
-        Entrance entrance = stage.node(A).entrance(0);
-        entrance.loop()
-                .execute(() ->
-                        entrance.pipeline(ConsistencyLevel.QUORUM, requests, reply -> replies.add(Result.text(reply))));
-        return replies;
     }
 }

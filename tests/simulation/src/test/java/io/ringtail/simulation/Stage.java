@@ -12,6 +12,7 @@ import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedWorld;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -131,6 +132,15 @@ final class Stage implements AutoCloseable {
         entrance.loop().arrive(0, () ->
                 entrance.ask(ConsistencyLevel.QUORUM, requests, last -> reply.complete(Result.text(last))));
         return reply;
+    }
+
+    /** Sends requests that have a semicolon between them. Returns the list to which their replies will be added. */
+    List<String> pipeline(int node, String lines) {
+        List<String> replies = new ArrayList<>();
+        Entrance entrance = node(node).entrance(clients++);
+        entrance.loop().arrive(0, () -> entrance.pipeline(
+                ConsistencyLevel.QUORUM, Requests.parse(lines), reply -> replies.add(Result.text(reply))));
+        return replies;
     }
 
     String ask(int node, String lines) {

@@ -43,6 +43,8 @@ public final class JobFindings {
         NEEDS_PARTS,
         /** The handler has made all its changes without a read, so no records are fetched ahead. */
         BLIND,
+        /** A plain write waits in a lane only to follow earlier jobs. It is submitted when they are answered. */
+        AWAITS_SUBMISSION,
         /** Somebody hears the job's messages, so the job waits for the earlier writes of its client. */
         FOLLOWS_EARLIER_WRITES,
         /** A command or a script of the job takes long. It keeps writers from its keys, and runs on a script thread. */

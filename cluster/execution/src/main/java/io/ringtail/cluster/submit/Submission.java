@@ -19,6 +19,7 @@ import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -261,6 +262,7 @@ public final class Submission {
                 return;
             }
             WrittenKeys.read(at, level, unknown, false, this::judge, () -> {
+                acceptOverwritten();
                 if (writes.stream().anyMatch(write -> write.state == BlindWrite.State.DONE)) {
                     client.carriedBy(leaderId, copies);
                 }
@@ -287,6 +289,20 @@ public final class Submission {
             } else if (!found.isCausal() && found.hasValue() && found.isTombstone() == own.isTombstone()
                     && found.expireAtMillis() == own.expireAtMillis() && Arrays.equals(found.value(), own.value())) {
                 write.state = BlindWrite.State.DONE;
+            }
+        }
+
+        /** Nobody can tell whether a write has had its effect if the client's next write has replaced it at once. */
+        private void acceptOverwritten() {
+            Set<ByteBuffer> written = new HashSet<>();
+            for (BlindWrite write : writes.reversed()) {
+                Key key = write.key(new Key());
+                ByteBuffer name = ByteBuffer.wrap(key.bytes(), 0, key.size());
+                if (write.state == BlindWrite.State.DONE) {
+                    written.add(name);
+                } else if (write.state == BlindWrite.State.UNKNOWN && written.contains(name)) {
+                    write.state = BlindWrite.State.DONE;
+                }
             }
         }
 

@@ -22,10 +22,8 @@ public final class Footprint {
     /** Whether a job runs in the group of its first slot, behind earlier jobs. */
     public enum Queueing {
         NEVER,
-        /** A read, which by itself needs no group. */
+        /** A read or a write that by itself needs no group. */
         BEHIND_OTHERS,
-        /** A plain write, which outlives the loss of its leader only outside of a group. */
-        BEHIND_GROUPED,
         ALWAYS
     }
 
@@ -54,11 +52,6 @@ public final class Footprint {
 
     public boolean mayQueue() {
         return queueing != Queueing.NEVER && count > 0;
-    }
-
-    /** Whether it may queue behind reads that are forwarded without a group. */
-    public boolean mayFollowReads() {
-        return queueing != Queueing.BEHIND_GROUPED;
     }
 
     public boolean needsQueue() {

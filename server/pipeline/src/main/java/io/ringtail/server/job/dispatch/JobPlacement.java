@@ -321,6 +321,9 @@ final class JobPlacement {
             JobState state = isThere ? leaveFor(job, route) : Wait.BEHIND;
             if (state instanceof ForOwner) {
                 job.findings().note(Finding.NEEDS_LOCKS);
+                if (job.session() != null && Plan.isPlainWrite(job)) {
+                    job.findings().note(Finding.AWAITS_SUBMISSION);
+                }
             }
             return state;
         } catch (QuorumException | CommandException e) {

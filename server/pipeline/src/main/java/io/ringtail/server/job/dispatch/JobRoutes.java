@@ -350,8 +350,8 @@ final class JobRoutes {
         // A read that waits needs no queue, and asks for the last ids of its streams before its first try.
         boolean readsAside = mayWait && job.isRead();
         boolean followsAll = readsAside || plan.isEmpty() || followsAll(job);
-        Queueing ofWrite = job.command().has(CommandFlag.OVERWRITES) ? Queueing.BEHIND_GROUPED : Queueing.ALWAYS;
-        Queueing usual = job.isRead() ? Queueing.BEHIND_OTHERS : ofWrite;
+        boolean needsNoGroup = job.isRead() || job.command().has(CommandFlag.OVERWRITES);
+        Queueing usual = needsNoGroup ? Queueing.BEHIND_OTHERS : Queueing.ALWAYS;
         footprint.begin(
                 followsAll ? Footprint.Reach.EVERYTHING : Footprint.Reach.SLOTS,
                 !readsAside && mayQueue(job) ? usual : Queueing.NEVER);

@@ -95,13 +95,14 @@ public final class LookAhead {
         return command.firstKey() == 0 && !command.has(CommandFlag.READONLY) && !command.has(CommandFlag.WRITE);
     }
 
-    /** The same for reads that are jobs already. */
-    public void fetchWith(Job job, List<Job> reads, IntPredicate isWritten) {
-        int count = Math.min(reads.size(), FETCHED_MAX);
+    /** The same for requests that are jobs already. */
+    public void fetchWith(Job job, List<Job> later, IntPredicate isWritten) {
+        int count = Math.min(later.size(), FETCHED_MAX);
         fetched.begin();
-        for (Job read : reads.subList(0, count)) {
+        for (Job read : later.subList(0, count)) {
             Request request = read.request();
-            if (Plan.hasOneKey(read.command())
+            if (read.isRead()
+                    && Plan.hasOneKey(read.command())
                     && !isWritten.test(HashSlot.of(request.array(), request.offset(1), request.size(1)))) {
                 fetched.addKeys(read.command(), request, read.caller().database());
             }

@@ -55,8 +55,8 @@ public interface Delegates {
         void workRefused(String error);
     }
 
-    /** Runs a job without a session in a pipeline of its own, at the levels of {@code client}. */
-    void runAside(Job job, ClientState client, Consumer<byte[]> replied);
+    /** Runs jobs without a session in a pipeline of their own, at the levels of {@code client}. */
+    void runAside(List<Job> jobs, ClientState client, Consumer<byte[]> replied);
 
     /** Runs reads again, and hands over their replies one after the other. */
     void repeat(ShownReads shown, List<Request> reads, Consumer<byte[]> replied);

@@ -7,6 +7,7 @@ import io.ringtail.cluster.fetch.JobFindings.Finding;
 import io.ringtail.cluster.quorum.Failure;
 import io.ringtail.cluster.quorum.FailureTexts;
 import io.ringtail.cluster.route.Places;
+import io.ringtail.protocol.ReplyScanner;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Destination.Way;
 import io.ringtail.server.job.Footprint;
@@ -187,7 +188,6 @@ final class Lanes {
         private final Runnable send = this::send;
         private @Nullable List<Integer> otherSlots;
         private int detourCount;
-        private boolean hasGroupedJob;
 
         /** Whether the jobs go at the end of this turn, so that their routes are fresh. */
         private boolean isGathering;
@@ -200,9 +200,7 @@ final class Lanes {
         }
 
         boolean takes(Footprint job) {
-            return job.mayQueue()
-                    && (hasGroupedJob || job.mayFollowReads())
-                    && (job.slot(0) == slot || (job.needsQueue() && detourCount < DETOURS_MAX));
+            return job.mayQueue() && (job.slot(0) == slot || (job.needsQueue() && detourCount < DETOURS_MAX));
         }
 
         void claim(List<Integer> slots) {
@@ -223,8 +221,6 @@ final class Lanes {
             Entry entry = new Entry(job, to, awaited, window.add(job));
             entry.routed = isGathering ? to : null;
             entries.add(entry);
-            // A plain write behind an MSET is still submitted, so that it outlives the loss of its leader.
-            hasGroupedJob |= !entry.isForeignRead && !job.findings().has(Finding.BLIND);
             detourCount += to.slot() == slot ? 0 : 1;
         }
 
@@ -265,6 +261,8 @@ final class Lanes {
                     runAside(first.again());
                 } else if (to.memberId() == Places.NOBODY) {
                     awaitOwner();
+                } else if (isSubmitted(first, to)) {
+                    submitPlainWrites();
                 } else {
                     send(to);
                 }
@@ -275,6 +273,19 @@ final class Lanes {
             Destination known = entry.routed;
             entry.routed = null;
             return known != null ? known : loop.executor().route(entry.job, client);
+        }
+
+        /** If another member were lost with a plain write in its group, the outcome would stay unknown. */
+        private static boolean isSubmitted(Job job, Destination to) {
+            return job.findings().has(Finding.AWAITS_SUBMISSION) && to.isLed() && to.memberId() != Places.SELF;
+        }
+
+        private void submitPlainWrites() {
+            runAside(entries.stream()
+                    .takeWhile(entry ->
+                            entry.job.findings().has(Finding.AWAITS_SUBMISSION) && deferred.haveEnded(entry.awaited))
+                    .map(entry -> entry.job.again())
+                    .toList());
         }
 
         /** Sends the first job, and those behind it that have the same owner. */
@@ -288,7 +299,7 @@ final class Lanes {
                 takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX && deferred.haveEnded(entry.awaited);
                 if (takesMore && !jobs.isEmpty()) {
                     Destination its = entry.job.isCancelled() ? null : destination(entry);
-                    Way shared = its == null ? null : its.wayInBatch(to, way);
+                    Way shared = its == null || isSubmitted(entry.job, its) ? null : its.wayInBatch(to, way);
                     takesMore = shared != null;
                     way = shared == null ? way : shared;
                 }
@@ -373,12 +384,20 @@ final class Lanes {
             loop.turns().schedule(() -> loop.turns().beforeTurnEnds(send), RETRY_MILLIS);
         }
 
-        /** The first job cannot go to an owner. The others wait until a pipeline of its own has answered it. */
         private void runAside(Job again) {
+            runAside(List.of(again));
+        }
+
+        /** The first jobs do not go to an owner. The others wait until a pipeline of their own has answered them. */
+        private void runAside(List<Job> again) {
             entries.forEach(entry -> entry.routed = null);
-            loop.delegates().runAside(again, client, reply -> {
-                entries.element().job.answer(reply);
-                answerFirst();
+            loop.delegates().runAside(again, client, replies -> {
+                for (int i = 0, start = 0; i < again.size(); i++) {
+                    int end = i == again.size() - 1 ? replies.length : ReplyScanner.end(replies, start);
+                    entries.element().job.answer(replies, start, end - start);
+                    answerFirst();
+                    start = end;
+                }
                 goOn();
             });
         }

@@ -15,6 +15,7 @@ import io.ringtail.server.job.QueuedTransaction;
 import io.ringtail.server.session.WatchedKey;
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
 
@@ -25,6 +26,7 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
     private static final int ELEMENTS_MAX = 1 << 16;
 
     private static final int KEPT_KEYS_MAX = 1024;
+    private static final List<String> EXPIRY_OPTIONS = List.of("EX", "PX", "EXAT", "PXAT");
 
     private final Call call;
     private Key[] keys = {};
@@ -175,6 +177,17 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
                 && !command.has(CommandFlag.OVERWRITES)
                 && command.firstKey() > 0
                 && command.firstKey() == command.lastKey();
+    }
+
+    /** Whether a job is a {@code SET} that reads nothing: it has no option other than an expiry. */
+    public static boolean isPlainWrite(Job job) {
+        Request request = job.request();
+        if (!job.command().has(CommandFlag.OVERWRITES) || !hasOneKey(job.command())) {
+            return false;
+        }
+        return request.count() == 3
+                || !job.command().name().equals("set")
+                || (request.count() == 5 && EXPIRY_OPTIONS.stream().anyMatch(option -> request.is(3, option)));
     }
 
     /** How much of large values a command needs that is placed before its handler has asked for anything. */

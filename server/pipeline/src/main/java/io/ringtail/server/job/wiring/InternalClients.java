@@ -114,7 +114,6 @@ final class InternalClients {
 
         @Override
         public void fetchAhead(Job job, IntPredicate isWritten) {
-            // Only reads come several at a time.
             dispatcher.ahead().fetchWith(job, jobs.subList(begun, jobs.size()), isWritten);
         }
 

@@ -133,10 +133,10 @@ public final class Pipelines implements Owners, Delegates {
     // ---- delegates
 
     @Override
-    public void runAside(Job job, ClientState client, Consumer<byte[]> replied) {
+    public void runAside(List<Job> jobs, ClientState client, Consumer<byte[]> replied) {
         ClientState state = ClientState.actingFor(client);
         state.trace(client.trace());
-        clients.runSoon(List.of(job), state, Showings.NONE, replied);
+        clients.runSoon(jobs, state, Showings.NONE, replied);
     }
 
     @Override

@@ -132,13 +132,13 @@ class PipelineTest {
     }
 
     /** Takes a job that runs aside, ignores counted errors, and expects nothing else. */
-    @SuppressWarnings("unchecked") // the last parameter of runAside
+    @SuppressWarnings("unchecked") // the parameters of runAside
     private <T> T fake(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, with) -> {
             switch (method.getName()) {
                 case "runAside" ->
                     asides.add(() ->
-                            ((Consumer<byte[]>) with[2]).accept(line("aside " + FakeExecutor.text((Job) with[0]))));
+                            ((Consumer<byte[]>) with[2]).accept(line("aside " + FakeExecutor.text(((List<Job>) with[0]).getFirst()))));
                 case "countError" -> {}
                 default -> throw new AssertionError(method);
             }
