@@ -46,7 +46,8 @@ final class PipelinedMsetTest {
             List<MessageType> sent = new ArrayList<>();
             stage.lose((from, _, type) -> from == A && !sent.add(type));
 
-            List<String> replies = stage.pipeline(A, "MSET %s first %s first;SET %1$s second".formatted(keys.toArray()));
+            List<String> replies =
+                    stage.pipeline(A, "MSET %s first %s first;SET %1$s second".formatted(keys.toArray()));
             stage.passUntil(() -> replies.size() == 2);
 
             assertThat(sent).contains(MessageType.SUBMIT).doesNotContain(MessageType.JOBS);

@@ -18,18 +18,15 @@ final class PipelinedSetTest {
 
     /** The leader dies when the first message of that type has left for it. The key is {@code K}. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    3 | JOBS   | INCR K;SET K 7                    | TIMEOUT OK        | 7
-                    5 | JOBS   | INCR K;SET K 7                    | TIMEOUT OK        | 7
-                    3 | JOBS   | DEL K;SET K 7 EX 100;INCR K       | TIMEOUT OK 8      | 8
-                    3 | JOBS   | INCR K;SETEX K 100 6;SET K 7      | TIMEOUT OK OK     | 7
-                    3 | SUBMIT | INCR K;SET K 7;INCR K             | 1 OK 8            | 8
-                    5 | SUBMIT | INCR K;SET K 7;INCR K             | 1 OK 8            | 8
-                    3 | SUBMIT | SET K 5;INCR K;SET K 7;GET K      | OK 6 OK 7         | 7
-                    """)
+    @CsvSource(delimiter = '|', textBlock = """
+        3 | JOBS   | INCR K;SET K 7                    | TIMEOUT OK        | 7
+        5 | JOBS   | INCR K;SET K 7                    | TIMEOUT OK        | 7
+        3 | JOBS   | DEL K;SET K 7 EX 100;INCR K       | TIMEOUT OK 8      | 8
+        3 | JOBS   | INCR K;SETEX K 100 6;SET K 7      | TIMEOUT OK OK     | 7
+        3 | SUBMIT | INCR K;SET K 7;INCR K             | 1 OK 8            | 8
+        5 | SUBMIT | INCR K;SET K 7;INCR K             | 1 OK 8            | 8
+        3 | SUBMIT | SET K 5;INCR K;SET K 7;GET K      | OK 6 OK 7         | 7
+        """)
     void whenTheLeaderGetsNothing(int nodes, MessageType last, String lines, String expected, String value) {
         try (Stage stage = new Stage(Set.of(), nodes)) {
             String key = stage.keysLedBy(B).getFirst();

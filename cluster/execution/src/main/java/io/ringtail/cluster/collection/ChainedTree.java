@@ -138,7 +138,7 @@ final class ChainedTree implements ResidentUse, PageReader, ResidentCursor.Meter
 
     private boolean suits(CachedTree found, boolean changes) {
         Chain chain = header.chain();
-        return (!chain.isEmpty() || header.head().hasLeaves(limits.leavesMin()))
+        return (!chain.isEmpty() || header.head().height() >= limits.heightMin())
                 && !(changes && limits.isOverdue(chain))
                 && !rules.needsPages()
                 && rules.takesChain(found.key())

@@ -15,6 +15,9 @@ public final class WorkAhead {
     private final RunContext context;
     private final StoreSource storeSource;
 
+    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+    private int prefetched;
+
     WorkAhead(RunContext context, StoreSource storeSource) {
         this.context = context;
         this.storeSource = storeSource;
@@ -26,6 +29,9 @@ public final class WorkAhead {
         if (!context.client().hasFetched() && context.client().openSubmission() == null) {
             context.session.prefetch(keys, count, true);
             context.overlay.residents().prefetch(keys, count);
+            if (context.peers != null) {
+                prefetched = context.peers.local().stamps.layout().prefetch(keys, count);
+            }
         }
     }
 

@@ -208,7 +208,14 @@ public final class SlotStamp {
     }
 
     /** Whether the store has nothing but the founding and proposals of a base, of which the low half is given. */
-    synchronized TrustedReads.Finding judge(int shortBase) {
+    TrustedReads.Finding judge(int shortBase) {
+        // Without the monitor, the processor fetches the stamps of a proposal's slots at once.
+        long seen = base;
+        boolean isInSync = (int) seen == shortBase && readableCount != NOT_IN_SYNC && base == seen;
+        return isInSync ? TrustedReads.Finding.CONFIRMED : judgeOutOfSync(shortBase);
+    }
+
+    private synchronized TrustedReads.Finding judgeOutOfSync(int shortBase) {
         if (!hasFounding || (int) base != shortBase) {
             return TrustedReads.Finding.OUT_OF_SYNC;
         }

@@ -124,6 +124,15 @@ public final class StampLayout {
         return first == null ? null : stamps[first + slot];
     }
 
+    /** Brings the stamps of some keys closer to the processor, if the caller keeps the result. */
+    public int prefetch(Key[] keys, int count) {
+        int sum = 0;
+        for (int i = 0; i < count && stamps.length > 0; i++) {
+            sum += stamps[keys[i].slot()].readableCount();
+        }
+        return sum;
+    }
+
     /** One of the keyspaces that a stamp stands for. */
     public Keyspace keyspaceOf(SlotStamp stamp) {
         return groups.get(stamp.position / HashSlot.COUNT).get(0);

@@ -6,7 +6,7 @@ import io.ringtail.engine.tree.ResidentTree;
 /**
  * How long chains get, and how much is done with one at a time. Immutable.
  *
- * @param leavesMin of a tree that gets a chain. A smaller tree passes its changes down to its few leaves, which costs
+ * @param heightMin of a tree that gets a chain. A lower tree passes its changes down to its few leaves, which costs
  *     less than a record for each group and its replay at each reader
  * @param shortBytes of a chain that an event loop reads delta by delta
  * @param dueBytesMin below which a chain is not worth a checkpoint
@@ -17,7 +17,7 @@ import io.ringtail.engine.tree.ResidentTree;
  * @param replayedCount of the entries that one attempt of a command replays
  */
 public record ChainLimits(
-        int leavesMin,
+        int heightMin,
         int shortBytes,
         int dueBytesMin,
         int dueBytesMax,
@@ -45,7 +45,7 @@ public record ChainLimits(
 
     static ChainLimits usual(long budgetBytes) {
         int dueBytesMax = (int) Math.min(32 << 20, budgetBytes / 4);
-        return new ChainLimits(5, 64 << 10, 16 << 10, dueBytesMax, budgetBytes / 2, 512 << 10, 128 << 10, 16_384);
+        return new ChainLimits(2, 64 << 10, 16 << 10, dueBytesMax, budgetBytes / 2, 512 << 10, 128 << 10, 16_384);
     }
 
     /** How many pages one step of a checkpoint frees. */

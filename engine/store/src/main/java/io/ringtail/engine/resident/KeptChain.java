@@ -70,6 +70,11 @@ public final class KeptChain extends Resident {
     }
 
     @Override
+    ResidentTree tree() {
+        return tree;
+    }
+
+    @Override
     void free() {
         tree.free();
     }

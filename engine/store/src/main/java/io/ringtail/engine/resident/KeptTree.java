@@ -115,6 +115,11 @@ final class KeptTree extends Resident {
     }
 
     @Override
+    ResidentTree tree() {
+        return tree;
+    }
+
+    @Override
     void free() {
         tree.free();
     }

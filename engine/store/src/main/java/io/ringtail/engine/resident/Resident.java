@@ -2,6 +2,7 @@ package io.ringtail.engine.resident;
 
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.tree.ResidentTree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,12 @@ abstract class Resident {
 
     /** Whether a clearing of its database through a time has taken anything of it. */
     abstract boolean isClearedBy(long floorHlc);
+
+    /** Null for a set or a hash. */
+    @Nullable
+    ResidentTree tree() {
+        return null;
+    }
 
     abstract void free();
 }

@@ -286,7 +286,7 @@ public final class ResidentSession implements ResidentCursor.Meter {
                 }
             }
             for (int i = 0; i < count; i++) {
-                trees[i] = residents[i] instanceof KeptTree kept ? kept.tree : null;
+                trees[i] = residents[i] instanceof Resident resident ? resident.tree() : null;
             }
             long sum = 0;
             for (int step = 0; step < ResidentTree.TOUCH_STEPS; step++) {

@@ -30,6 +30,9 @@ final class Draft {
     private final UndoLog undo;
     private long valueBytes;
 
+    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+    private int prefetched;
+
     /** A rollback leaves it as it is: a page that was saved meanwhile may be cached under its number. */
     private int nextNumber;
 
@@ -91,6 +94,7 @@ final class Draft {
             throw store.missing();
         }
         PageFormat.check(page.height == height, "its height does not fit its parent");
+        prefetched = page.isLeaf() ? page.run.prefetch() : 0;
         return page;
     }
 

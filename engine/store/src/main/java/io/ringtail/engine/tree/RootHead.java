@@ -22,10 +22,9 @@ public final class RootHead {
         return this;
     }
 
-    /** Whether the tree has at least so many leaves beneath its root. One of several levels is taken to have them. */
-    public boolean hasLeaves(int count) {
-        int height = page.get(page.position()) & 0xFF;
-        return height > 1 || (height == 1 && (page.get(page.position() + 1) & 0xFF) >= count);
+    /** 0 if the root has all entries, and 1 if its children are leaves. */
+    public int height() {
+        return page.get(page.position()) & 0xFF;
     }
 
     /** Whether the tree may have something that a deletion of the whole collection has seen. */

@@ -31,6 +31,7 @@ final class Run {
     private static final int FLAGS_SHIFT_IN_BYTE = 5;
     private static final int HEAD_SIZE = 4;
     private static final int VERSION_SIZE = 12;
+    private static final int CACHE_LINE_BYTES = 64;
 
     byte[] bytes;
     int count;
@@ -134,6 +135,15 @@ final class Run {
         return added;
     }
 
+    /** Brings all entries closer to the processor, if the caller keeps the result. A search misses one by one. */
+    int prefetch() {
+        int sum = 0;
+        for (int at = 0; at < size(); at += CACHE_LINE_BYTES) {
+            sum += bytes[at];
+        }
+        return sum;
+    }
+
     boolean hasLargeValues() {
         for (int i = 0; i < count; i++) {
             if (has(i, EXTERNAL)) {
@@ -185,10 +195,14 @@ final class Run {
 
     /** These entries with the changes {@code upper[from, to)} laid over them. A leaf keeps no removals. */
     Run under(Run upper, int from, int to, boolean isLeaf) {
-        if (from == to) {
-            return this;
-        }
-        Run made = new Run(size() + upper.size(from, to), count + to - from);
+        return from == to
+                ? this
+                : under(upper, from, to, isLeaf, new Run(size() + upper.size(from, to), count + to - from));
+    }
+
+    /** The same in the memory of another run, which it returns. */
+    Run under(Run upper, int from, int to, boolean isLeaf, Run made) {
+        made.count = 0;
         int next = 0;
         int change = from;
         while (change < to) {

@@ -16,7 +16,12 @@ final class Window {
         }
     }
 
+    private static final int KEPT_BYTES_MAX = 8 << 10;
+
     Run run = Run.EMPTY;
+
+    /** The memory for a leaf with changes. New memory for each would push the pages out of the processor's cache. */
+    private final Run changedLeaf = new Run(0, 0);
 
     /** The pages between the root and the leaf, from the top. */
     private final List<Level> path = new ArrayList<>();
@@ -48,6 +53,8 @@ final class Window {
     }
 
     private void descend(Page root, long rank, Draft draft) {
+        // The last leaf may be overwritten before this fails.
+        to = from;
         while (!path.isEmpty() && !path.getLast().has(rank)) {
             path.removeLast();
         }
@@ -62,7 +69,7 @@ final class Window {
         firstRank = level.firstRank;
     }
 
-    private static Level below(Level level, long rank, Draft draft) {
+    private Level below(Level level, long rank, Draft draft) {
         Child[] children = level.page.children;
         Run seen = level.seen;
         long before = level.firstRank;
@@ -82,7 +89,11 @@ final class Window {
             first = next;
         }
         Page page = draft.page(level.page, child);
-        return new Level(page, page.run.under(seen, first, end, page.isLeaf()), before, endRank);
+        boolean fitsLeaf = page.isLeaf() && first < end && page.run.size() + seen.size(first, end) <= KEPT_BYTES_MAX;
+        Run shown = fitsLeaf
+                ? page.run.under(seen, first, end, true, changedLeaf)
+                : page.run.under(seen, first, end, page.isLeaf());
+        return new Level(page, shown, before, endRank);
     }
 
     /** A key has been added (1), removed (-1) or replaced (0). */

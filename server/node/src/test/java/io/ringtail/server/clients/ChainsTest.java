@@ -121,9 +121,9 @@ final class ChainsTest {
 
     @Test
     void aSmallTreeGetsPagesAndNoChain() throws IOException {
-        pushElements("small", 48);
+        pushElements("small", 72);
         repeat(320, (pipeline, _) -> pipeline.lmove("small", "small", ListDirection.LEFT, ListDirection.RIGHT));
-        assertThat(client.lindex("small", 0)).startsWith(320 % 48 + "-");
+        assertThat(client.lindex("small", 0)).startsWith(320 % 72 + "-");
         Key small = keyOf("small");
         int pageCount = 0;
         try (StoreSession session = cluster.store(0).session();

@@ -12,6 +12,7 @@ import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.run.Plan;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntPredicate;
 
@@ -23,6 +24,9 @@ public final class LookAhead {
 
     /** Requests behind one that waits whose records are fetched with its own. */
     private static final int FETCHED_MAX = 63;
+
+    /** Queued jobs have about one key each, and the last of them may have as many again. */
+    private static final int JOBS_AHEAD = Execution.PREFETCH_MAX / 2;
 
     private final CommandTable table;
     private final Call call;
@@ -60,6 +64,20 @@ public final class LookAhead {
 
     public void prefetchGathered() {
         call.expected().prefetch();
+    }
+
+    /** Brings the records of some queued jobs closer. Returns how many jobs it has taken. */
+    public int prefetch(Iterator<Job> jobs) {
+        int count = 0;
+        for (fetched.begin(); jobs.hasNext() && count < JOBS_AHEAD && fetched.size() < JOBS_AHEAD; count++) {
+            Job job = jobs.next();
+            if (job.queued() == null
+                    && (Plan.hasOneKey(job.command()) || job.request().count() <= JOBS_AHEAD)) {
+                fetched.addKeys(job.command(), job.request(), job.caller().database());
+            }
+        }
+        call.execution().ahead().prefetch(fetched.keys(), Math.min(fetched.size(), Execution.PREFETCH_MAX));
+        return count;
     }
 
     /**

@@ -105,15 +105,33 @@ public final class ClientReplies implements HeldReply.Owner {
 
     /** Keeps the next place for a job that leaves its pipeline. */
     void addGap(Job job) {
+        addGap(job, isReplySent());
+    }
+
+    /** The same for the first try of a head that may have to wait. The gap stays empty if the try finds nothing. */
+    void addGapOfTry(Job tried) {
+        addGap(tried, isHeard());
+    }
+
+    /** The head's reply is in the gap of its first try. */
+    void answeredByTry() {
+        boolean ignored = isReplySent();
+    }
+
+    private void addGap(Job job, boolean isSent) {
         if (gaps == null) {
             gaps = new Gaps();
         }
-        gaps.add(job, count, writer.size(), isReplySent());
+        gaps.add(job, count, writer.size(), isSent);
+    }
+
+    private boolean isHeard() {
+        return session == null || session.replyMode() == ReplyMode.ON;
     }
 
     /** Tells a job's place, and whether it may be answered from this node's data before other replicas confirm them. */
     void place(Job job) {
-        boolean isHeard = session == null || session.replyMode() == ReplyMode.ON;
+        boolean isHeard = isHeard();
         boolean mayShow =
                 isHeard && showings.areLeft() && (shown == null || shown.takes(job.caller(), client.readLevel()));
         client.reply.moveTo(isHeard ? count : -1, mayShow);

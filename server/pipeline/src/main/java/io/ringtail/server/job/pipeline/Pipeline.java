@@ -67,8 +67,8 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         this.memory = memory;
         writer = new ReplyWriter(memory);
         lanes = new Lanes(loop, client, this);
-        blocked = new BlockedHead(loop, lanes);
         replies = new ClientReplies(loop.delegates(), session, client, writer, lanes::heldChanged);
+        blocked = new BlockedHead(loop, lanes, replies);
     }
 
     /** Has large replies written into the buffers of a socket's pool. {@link #close} gives them back. */
@@ -258,11 +258,18 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
             executor.delivered(job, session);
             job.answer(new byte[0]);
         }
+        boolean isInGap = blocked.isAnsweredByTry();
         if (blocked.end()) {
             owner.unblocked();
         }
-        int mark = writer.mark();
         job.end();
+        if (isInGap) {
+            client.letGo();
+            replies.answeredByTry();
+            goOn();
+            return;
+        }
+        int mark = writer.mark();
         try {
             writer.raw(reply, 0, reply.length);
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -3,11 +3,13 @@ package io.ringtail.server.job.queue;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.protocol.BufferMemory;
+import io.ringtail.server.job.Job;
 import io.ringtail.server.job.dispatch.Dispatcher;
 import io.ringtail.server.job.pipeline.JobBatch;
 import io.ringtail.server.job.pipeline.Turns;
 import io.ringtail.server.waiting.BlockedClients;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ public final class LoopQueue {
 
     private @Nullable GroupWaiters serving;
     private boolean runsInTurn;
+
+    /** About how many of the first lines that are due have had their records prefetched. */
+    private int prefetchedCount;
 
     /** The clock at the first arrival of the turn, and again when its jobs begin to run. */
     private long nowNanos;
@@ -81,6 +86,7 @@ public final class LoopQueue {
 
     private void runDue() {
         nowNanos = turns.nanoTime();
+        prefetchedCount = 0;
         try {
             for (SlotLine line = due.poll(); line != null; line = due.poll()) {
                 if (line.hasJobs(nowNanos, patienceNanos())) {
@@ -117,6 +123,19 @@ public final class LoopQueue {
         return serving != null && serving.serve(waiting);
     }
 
+    /** A job of each line. The jobs of a batch mostly have the same keys. */
+    private record SampleJobs(Iterator<SlotLine> lines) implements Iterator<Job> {
+        @Override
+        public boolean hasNext() {
+            return lines.hasNext();
+        }
+
+        @Override
+        public Job next() {
+            return lines.next().batches.element().jobs.getLast();
+        }
+    }
+
     private final class Lines implements GroupCommit.Lines {
         @Override
         public @Nullable SlotLine nextToJoin() {
@@ -125,6 +144,9 @@ public final class LoopQueue {
                 return null;
             }
             line.maybePutUpkeepFirst();
+            if (--prefetchedCount <= 0 && due.size() > 1) {
+                prefetchedCount = context.dispatcher().ahead().prefetch(new SampleJobs(due.iterator()));
+            }
             return due.remove();
         }
 

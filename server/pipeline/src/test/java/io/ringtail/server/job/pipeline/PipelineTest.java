@@ -137,8 +137,8 @@ class PipelineTest {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, with) -> {
             switch (method.getName()) {
                 case "runAside" ->
-                    asides.add(() ->
-                            ((Consumer<byte[]>) with[2]).accept(line("aside " + FakeExecutor.text(((List<Job>) with[0]).getFirst()))));
+                    asides.add(() -> ((Consumer<byte[]>) with[2])
+                            .accept(line("aside " + FakeExecutor.text(((List<Job>) with[0]).getFirst()))));
                 case "countError" -> {}
                 default -> throw new AssertionError(method);
             }
