@@ -128,9 +128,13 @@ final class Trial {
         }
     }
 
-    /** Warms the system up again. After its first stops a JVM takes new branches, and compiles much code again. */
+    /**
+     * Warms the system up again. After its first stops a JVM takes new branches, and compiles much code again. So it
+     * does after the {@code INFO} with which a {@link Series} begins.
+     */
     void rehearse() throws IOException {
         if (plan.warmupSeconds > 0) {
+            List<Info> ignored = system.ofEach(Info::of);
             warmUp(Math.min(plan.seconds, plan.warmupSeconds));
         }
     }

@@ -62,6 +62,24 @@ final class PipelinedSetTest {
         }
     }
 
+    /** A switch-over pauses the clients, and then waits for the jobs that have left their pipelines. */
+    @Test
+    void aPauseDoesNotHoldItOnceItHasLeftItsPipeline() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(B).getFirst();
+            stage.awaitSync();
+            stage.cut(A, B, true);
+
+            List<String> replies = stage.pipeline(A, "INCR K;SET K 7".replace("K", key));
+            stage.pass(20);
+            assertThat(stage.ask(A, "CLIENT PAUSE 3600000 WRITE")).isEqualTo("OK");
+            stage.cut(A, B, false);
+            stage.pass(100);
+
+            assertThat(replies).containsExactly("1", "OK");
+        }
+    }
+
     @Test
     void itsPipelineGoesOnWhileItWaits() {
         try (Stage stage = new Stage(Set.of())) {

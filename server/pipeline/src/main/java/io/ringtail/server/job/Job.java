@@ -125,7 +125,7 @@ public final class Job implements CurrentJob {
 
     /** The same command as a new job, without a session. */
     public Job again() {
-        Job again = of(origin, caller, command(), request, queued);
+        Job again = of(origin == Origin.CLIENT ? Origin.ADMITTED : origin, caller, command(), request, queued);
         again.isCancelled = isCancelled;
         return again;
     }

@@ -4,8 +4,8 @@ package io.ringtail.server.job;
 public enum Origin {
     /** A client has sent it, or it is a part of what a client has sent. */
     CLIENT,
-    /** Another member has sent it for a client, whom only that member's pause holds up. */
-    MEMBER,
+    /** A client's job that has left its pipeline, here or at another member. It has passed the check for a pause. */
+    ADMITTED,
     /** The slow log gets the whole command, of which this job is a part or the first try. */
     TRY,
     /** The command has run before, and was counted then. */
@@ -16,14 +16,14 @@ public enum Origin {
     WATCHER;
 
     public boolean isCounted() {
-        return this == CLIENT || this == MEMBER || this == TRY;
+        return this == CLIENT || this == ADMITTED || this == TRY;
     }
 
     public boolean isLoggedIfSlow() {
-        return this == CLIENT || this == MEMBER;
+        return this == CLIENT || this == ADMITTED;
     }
 
     public boolean heedsPause() {
-        return this != WATCHER && this != MEMBER;
+        return this != WATCHER && this != ADMITTED;
     }
 }

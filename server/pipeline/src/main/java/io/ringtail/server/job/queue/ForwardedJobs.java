@@ -177,14 +177,14 @@ public final class ForwardedJobs {
             command = table.resolve(request);
             String error = refusal(command, request, sent.isTransaction());
             if (error != null) {
-                return new Received(Job.of(Origin.MEMBER, caller, table.require(Job.EXEC), Job.EXEC, null), error);
+                return new Received(Job.of(Origin.ADMITTED, caller, table.require(Job.EXEC), Job.EXEC, null), error);
             }
         }
         if (sent.isTransaction() || command == null) {
             QueuedTransaction queued = QueuedTransaction.of(table, sent.requests(), sent.watched());
-            return new Received(Job.of(Origin.MEMBER, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
+            return new Received(Job.of(Origin.ADMITTED, caller, table.require(Job.EXEC), Job.EXEC, queued), null);
         }
-        Job job = Job.of(Origin.MEMBER, caller, command, sent.requests().getFirst(), null);
+        Job job = Job.of(Origin.ADMITTED, caller, command, sent.requests().getFirst(), null);
         if (job.isRead() && !sent.isBriefRead()) {
             job.findings().lockReads();
             job.findings().note(Finding.NEEDS_REPLICA);
