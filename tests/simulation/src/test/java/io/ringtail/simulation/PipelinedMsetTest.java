@@ -37,6 +37,25 @@ final class PipelinedMsetTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void itIsRefusedInTimeWhileNoLeaderIsElected(int nodes) {
+        try (Stage stage = new Stage(Set.of(), nodes)) {
+            List<String> keys = stage.keysLedBy(B);
+            stage.awaitSync();
+            stage.holdUpElections(true);
+            stage.cut(B, A, true);
+
+            List<String> replies = stage.pipeline(A, "MSET %s first %s first".formatted(keys.toArray()));
+            stage.pass(2);
+            stage.crash(B, 600_000);
+            stage.breakLinks(A, B);
+            stage.pass(20_000);
+
+            assertThat(replies).singleElement().asString().startsWith("NOREPLICAS");
+        }
+    }
+
     /** As a job in its leader's group, the {@code SET} would not outlive that leader. */
     @Test
     void aPlainWriteBehindItIsSubmitted() {
