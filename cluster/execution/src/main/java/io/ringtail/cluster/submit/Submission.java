@@ -292,7 +292,7 @@ public final class Submission {
             }
         }
 
-        /** Nobody can tell whether a write has had its effect if the client's next write has replaced it at once. */
+        /** A write counts as done if a later write of its key is done. No reader can tell that it was left out. */
         private void acceptOverwritten() {
             Set<ByteBuffer> written = new HashSet<>();
             for (BlindWrite write : writes.reversed()) {
