@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.Chain.Link;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.tree.ChainReplay;
 import io.ringtail.engine.tree.ResidentTree;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +57,24 @@ public final class KeptChain extends Resident {
         return head.isAfter(mark) ? head : mark;
     }
 
-    /** Only gives the memory back early. A command would find out by itself that the collection is gone. */
+    /** Only gives the memory back early. A command would find out by itself that the resident is of no use. */
     @Override
     boolean follow(Key changed, Record written) {
-        return changed.hasSubkey()
-                || (written.isCollection() && !written.isTombstone())
-                || Long.compareUnsigned(written.maxHlc(), tree.hlc()) < 0;
+        if (changed.hasSubkey()) {
+            return true;
+        }
+        return written.isCollection() && !written.isTombstone()
+                ? !hasOtherPages(written)
+                : Long.compareUnsigned(written.maxHlc(), tree.hlc()) < 0;
+    }
+
+    /** Whether a header names later pages, which this resident's checkpoint has not written. */
+    private boolean hasOtherPages(Record header) {
+        if (!TreeHeader.hasSoleRoot(header)) {
+            return false;
+        }
+        Link stored = TreeHeader.chain(header).mark();
+        return stored.isAfter(mark) && (checkpoint == null || !checkpoint.mark().equals(stored));
     }
 
     @Override

@@ -136,6 +136,34 @@ final class ChainsTest {
         assertThat(pageCount).isPositive();
     }
 
+    /** A former leader or a reader may never use the key again, and would keep its memory until that is evicted. */
+    @Test
+    void aCheckpointEndsTheResidentsOfOtherNodes() {
+        client.flushAll();
+        cluster.await("no residents", () -> residentCount() == 0);
+        pushElements("passed", CHAINED_COUNT);
+        checkpoint("passed");
+        client.rpush("passed", "last");
+        cluster.await("a resident at each node", () -> {
+            for (int node = 0; node < NODES; node++) {
+                try (Jedis reader = connect(node)) {
+                    assertThat(reader.lindex("passed", -1)).isEqualTo("last");
+                }
+            }
+            return residentCount() == NODES;
+        });
+
+        checkpoint("passed");
+
+        cluster.await("only the leader's resident", () -> residentCount() <= 1);
+    }
+
+    private int residentCount() {
+        return IntStream.range(0, NODES)
+                .map(node -> cluster.store(node).residents().count())
+                .sum();
+    }
+
     @Test
     void aLongChainThatIsOnlyReadGetsACheckpoint() {
         pushElements("loaded", CHAINED_COUNT);
