@@ -110,6 +110,22 @@ class WaitingTest {
     }
 
     @Test
+    void repliesBeforeAPopThatWaitsLeaveWithoutIt() throws IOException {
+        RespSocket pusher = use(3);
+        for (int node = 0; node < nodes; node++) {
+            RespSocket client = connect();
+            client.send(String.join(
+                    "\r\n", "RPUSH line a", "BLMOVE line line LEFT RIGHT 0", "DEL line", "BLPOP line 0", "LLEN line"));
+
+            assertThat(List.of(client.read(), client.read(), client.read())).containsExactly(":1", "\"a\"", ":1");
+            awaitPlaces(1);
+            pusher.ask("RPUSH line late");
+            assertThat(List.of(client.read(), client.read())).containsExactly("[\"line\" \"late\"]", ":0");
+            awaitPlaces(0);
+        }
+    }
+
+    @Test
     void onANodeAloneWaitersAreServedBeforeThePushersNextCommand() throws IOException {
         RespSocket pusher = use(1);
         RespSocket mover = waits("BLMOVE first second LEFT LEFT 0", 1);

@@ -116,6 +116,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
             }
             loop.turns.beginTurn();
             session.activeAt(loop.turns.turnMillis());
+            output.uncork();
             input.feed(in);
         } catch (OutOfMemoryError e) {
             ConnectionLog.noMemory(session);
@@ -228,6 +229,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         boolean isPostponed = state == Wait.POSTPONED || state == Wait.IN_LINE;
         session.postponed(isPostponed);
         if (isPostponed || state == Wait.FOR_WORKER) {
+            output.uncork();
             wire.reads(false);
         } else if (state == JobState.ANSWERED) {
             stage = stage == ConnectionStage.SERVING && session.isClosing() ? ConnectionStage.ENDING : stage;
@@ -330,9 +332,7 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
         isAtTurnEnd = false;
         hasPushedAnswer = false;
         if (stage == ConnectionStage.CLOSED || pipeline.state() == JobState.Stage.ON_WORKER) {
-            if (output.pushedBytes() > output.limitBytes()) {
-                wire.close();
-            }
+            output.closeIfPushesExceedLimit();
             return;
         }
         if (!buffers.staysWithinLimits() || !wire.isOpen()) {
@@ -368,7 +368,8 @@ public final class Conversation implements TurnMember, Arrivals.Arrival, ClientH
     @Override
     public void sendReady() {
         sendsAtTurnEnd = false;
-        if (stage == ConnectionStage.CLOSED || !buffers.staysWithinLimits() || !wire.isOpen() || !output.sendReady()) {
+        boolean maySend = stage != ConnectionStage.CLOSED && buffers.staysWithinLimits() && wire.isOpen();
+        if (!maySend || !output.sendReady(input.bufferedBytes() > 0)) {
             return;
         }
         intake.sent();

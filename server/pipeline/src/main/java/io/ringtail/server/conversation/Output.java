@@ -16,6 +16,7 @@ final class Output {
 
     private final EventLoopContext loop;
     private final Wire wire;
+    private final Cork cork;
     private final Session session;
     private final Pipeline pipeline;
     private final PushedMessages pushed = new PushedMessages();
@@ -24,6 +25,7 @@ final class Output {
     Output(EventLoopContext loop, Wire wire, Session session, Pipeline pipeline) {
         this.loop = loop;
         this.wire = wire;
+        this.cork = new Cork(wire, loop.turns::schedule);
         this.session = session;
         this.pipeline = pipeline;
     }
@@ -67,19 +69,23 @@ final class Output {
     void endTurn(@Nullable HeldTurn turn) {
         ByteBuf replies = pipeline.endTurn(turn, wire.allocator());
         if (replies != null) {
-            wire.send(counted(replies));
+            cork.send(counted(replies));
         }
         if (pushed.bytes() > 0 && !holdsPushesBack()) {
             if (turn == null && pipeline.holdsNothing()) {
-                wire.send(counted(takePushed()));
+                cork.send(counted(takePushed()));
             } else {
                 pipeline.replies().hold(takePushed(), turn);
             }
         }
     }
 
-    /** Sends the held replies that can go; whether there were any. */
-    boolean sendReady() {
+    /**
+     * Sends the held replies that can go, or has the {@link Cork} keep them. Returns whether there were any.
+     *
+     * @param hasMoreRequests whether requests have come that the pipeline has not taken yet
+     */
+    boolean sendReady(boolean hasMoreRequests) {
         ByteBuf last = null;
         for (ByteBuf ready = take(); ready != null; ready = take()) {
             if (last != null) {
@@ -87,10 +93,29 @@ final class Output {
             }
             last = counted(ready);
         }
-        if (last != null) {
-            wire.send(last);
+        boolean expectsMore = pipeline.isFree()
+                ? cork.holdsAny() && pipeline.requestBytes() > 0
+                : (hasMoreRequests || cork.holdsAny()) && isHeadDueSoon();
+        if (last == null && !expectsMore) {
+            cork.release();
+        } else if (last != null && expectsMore) {
+            cork.hold(last);
+        } else if (last != null) {
+            cork.send(last);
         }
         return last != null;
+    }
+
+    /**
+     * Replies wait neither for a slow job, nor for requests that come after them. Those may be of other callers that
+     * share the connection, and would never cease.
+     */
+    void uncork() {
+        cork.release();
+    }
+
+    private boolean isHeadDueSoon() {
+        return pipeline.state() == Wait.BEHIND || pipeline.blocked.isTrying();
     }
 
     private @Nullable ByteBuf take() {
@@ -106,6 +131,12 @@ final class Output {
 
     void push(byte[] encoded) {
         pushed.add(encoded);
+    }
+
+    void closeIfPushesExceedLimit() {
+        if (pushed.bytes() > limitBytes()) {
+            wire.close();
+        }
     }
 
     long pushedBytes() {

@@ -63,6 +63,11 @@ public final class BlockedHead {
         return false;
     }
 
+    /** Whether the head's first try is in a lane, or has just found something. */
+    public boolean isTrying() {
+        return isAnsweredByTry || (waiting != null && !lanes.isEmpty());
+    }
+
     boolean isAnsweredByTry() {
         return isAnsweredByTry;
     }

@@ -1,0 +1,70 @@
+package io.ringtail.server.conversation;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class CorkTest {
+    private final StringBuilder pending = new StringBuilder();
+    private final List<String> writes = new ArrayList<>();
+    private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
+    private final Cork cork = new Cork(wire(), (step, _) -> timers.add(step));
+
+    private Wire wire() {
+        return (Wire) Proxy.newProxyInstance(
+                Wire.class.getClassLoader(), new Class<?>[] {Wire.class}, (_, method, arguments) -> {
+                    return switch (method.getName()) {
+                        case "write" -> pending.append(((ByteBuf) arguments[0]).toString(US_ASCII));
+                        case "send" -> {
+                            writes.add(pending + ((ByteBuf) arguments[0]).toString(US_ASCII));
+                            yield pending.delete(0, pending.length());
+                        }
+                        case "pendingBytes" -> (long) pending.length();
+                        case "isOpen" -> true;
+                        default -> throw new UnsupportedOperationException(method.getName());
+                    };
+                });
+    }
+
+    private static ByteBuf bytes(String text) {
+        return Unpooled.copiedBuffer(text, US_ASCII);
+    }
+
+    @Test
+    void heldRepliesLeaveWithTheLastInOneWrite() {
+        cork.hold(bytes("a"));
+        cork.hold(bytes("b"));
+        cork.send(bytes("c"));
+        timers.remove().run();
+
+        assertThat(writes).containsExactly("abc");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void aTimerSendsEachReplyThatNoOtherFollows() {
+        cork.hold(bytes("a"));
+        timers.remove().run();
+        cork.hold(bytes("b"));
+        timers.remove().run();
+
+        assertThat(writes).containsExactly("a", "b");
+    }
+
+    @Test
+    void manyBytesAreNotHeld() {
+        String large = "x".repeat(Cork.BYTES_MAX - 1);
+        cork.hold(bytes("a"));
+        cork.hold(bytes(large));
+
+        assertThat(writes).containsExactly("a" + large);
+        assertThat(cork.holdsAny()).isFalse();
+    }
+}
