@@ -36,9 +36,9 @@ class BytesPerOperationTest {
 
     /**
      * The median of these counts. A thread also allocates for what it does once, such as loading the classes of a
-     * timer, and the speed of the machine decides in which window that happens.
+     * timer, and the speed of the machine decides in which one or two windows that happens.
      */
-    private static final int WINDOWS = 3;
+    private static final int WINDOWS = 5;
 
     static final List<Bounds> BOUNDS = List.of(
             new Bounds("cache", 1000, 2000, 35, 150),
