@@ -51,8 +51,8 @@ public final class StoreSession implements AutoCloseable {
     /** After a cold read, the keys of so many batches of requests are read ahead. */
     private static final int READ_AHEAD_BATCHES = 16;
 
-    /** A batch of keys is prefetched from the tables if the one before has found so many records there. */
-    private static final int TABLE_HITS_MIN = 2;
+    /** A batch of keys is prefetched from the tables if those before it have looked into so many tables. */
+    private static final int TABLE_LOOKUPS_MIN = 2;
 
     private final Memtables memtables;
     private final StoreWrites writes;
@@ -72,8 +72,8 @@ public final class StoreSession implements AutoCloseable {
     /** Since the last {@link #prefetch}. Then the next keys are likely to be written, too. */
     private boolean hasWritten;
 
-    /** Records that were found in tables since the last {@link #prefetch}. */
-    private int tableHits;
+    /** Each {@link #prefetch} halves it. A lookup that a filter ends counts too, because it misses the cache. */
+    private long tableLookups;
 
     @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
     private long touched;
@@ -114,24 +114,36 @@ public final class StoreSession implements AutoCloseable {
             hasWritten = false;
             touched = writes.prefetchMarks(keys, count);
         }
-        if (prefetchers == null) {
-            prefetchers = new Prefetchers(new Memtable.Prefetch(), new TablePrefetch(Memtable.PREFETCH_MAX));
-        }
         View view = view();
-        view.active.memtable.prefetch(keys, count, values, prefetchers.memtable);
-        if (tableHits >= TABLE_HITS_MIN) {
-            prefetchFromTables(view, keys, count, prefetchers.memtable, prefetchers.tables);
+        Memtable active = view.active.memtable;
+        active.prefetch(keys, count, values, prefetchers().memtable);
+        if (tableLookups >= TABLE_LOOKUPS_MIN) {
+            prefetchFromTables(view, keys, count, active.keysWithValues(prefetchers().memtable), prefetchers().tables);
         }
-        tableHits = 0;
+        tableLookups = Math.min(tableLookups, Memtable.PREFETCH_MAX) / 2;
+    }
+
+    /** The same for new records that are about to be {@linkplain #accept accepted}, which needs no table. */
+    public void prefetchToAccept(Key[] keys, int count) {
+        touched = writes.prefetchMarks(keys, count);
+        view().active.memtable.prefetch(keys, count, true, prefetchers().memtable);
     }
 
     private record Prefetchers(Memtable.Prefetch memtable, TablePrefetch tables) {}
 
+    private Prefetchers prefetchers() {
+        if (prefetchers == null) {
+            prefetchers = new Prefetchers(new Memtable.Prefetch(), new TablePrefetch(Memtable.PREFETCH_MAX));
+        }
+        return prefetchers;
+    }
+
+    /** @param settledKeys a bit for each key that needs no table */
     private static void prefetchFromTables(
-            View view, Key[] keys, int count, Memtable.Prefetch prefetch, TablePrefetch tablePrefetch) {
+            View view, Key[] keys, int count, int settledKeys, TablePrefetch tablePrefetch) {
         for (int i = 0; i < count; i++) {
             // Members share their token, so finding their block would cost as much as it saves.
-            if (prefetch.hasFound(i) || keys[i].hasSubkey()) {
+            if ((settledKeys >>> i & 1) != 0 || keys[i].hasSubkey()) {
                 continue;
             }
             tablePrefetch.add(keys[i]);
@@ -396,13 +408,13 @@ public final class StoreSession implements AutoCloseable {
             if (filterHash == 0) {
                 filterHash = key.filterHash();
             }
+            tableLookups++;
             Lookup lookup = view.tableArray[i].get(key, filterHash, found ? older : into, part, mayBlock);
             if (lookup == Lookup.COLD) {
                 readsAheadFor = READ_AHEAD_BATCHES;
                 return Lookup.COLD;
             }
             if (lookup == Lookup.FOUND) {
-                tableHits++;
                 if (found) {
                     if (into.isCutShortBy(older)) {
                         return getUncleared(view, key, into, ValuePart.ALL, mayBlock);
@@ -447,7 +459,6 @@ public final class StoreSession implements AutoCloseable {
      * place of that without a merge.
      */
     public void acceptWhole(Key key, Record whole) {
-        hasWritten = true;
         if (Witnesses.ARE_ON) {
             LookupWitness.checkWhole(memtables, key, whole);
         }
@@ -487,7 +498,6 @@ public final class StoreSession implements AutoCloseable {
             return Acceptance.ACCEPTED;
         }
         long hlc = record.writtenHlc();
-        hasWritten = true;
         while (true) {
             // Stays the newest, and held by the store, for as long as the caller has the write lock and the memtable
             // has room.

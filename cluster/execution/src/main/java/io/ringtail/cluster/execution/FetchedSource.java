@@ -41,6 +41,8 @@ final class FetchedSource implements Source {
     /** The same for a job that holds up the others of its slot. */
     private static final int LED_PACKING_WAITS_MAX = 2;
 
+    private static final int IDLE_PREFETCHES_MAX = 4;
+
     private final RunContext context;
     private final Quorums quorums;
     private final Fetcher fetcher;
@@ -49,6 +51,9 @@ final class FetchedSource implements Source {
 
     private final Key digestKey = new Key();
     private final Record digest = new Record();
+
+    /** Since the last read. */
+    private int idlePrefetches;
 
     FetchedSource(
             RunContext context, Quorums quorums, Fetcher fetcher, BorrowedLocks borrowed, SnapshotCheck snapshot) {
@@ -62,6 +67,7 @@ final class FetchedSource implements Source {
 
     @Override
     public void read(Key key, Record into, ValuePart part) {
+        idlePrefetches = 0;
         ClientState client = context.client();
         FetchedRecord entry = client.isPlaced() || !client.intent.writes() ? client.fetched.find(key) : null;
         entry = entry != null && entry.isSkipped() && !client.isPlaced() ? null : entry;
@@ -86,6 +92,15 @@ final class FetchedSource implements Source {
         }
         if (entry != null || !client.isPlaced()) {
             snapshot.read(key, into, entry);
+        }
+    }
+
+    /** Writes that go to a leader reach the store in a later turn, so a loop that has only those skips this. */
+    @Override
+    public void prefetch(Key[] keys, int count) {
+        if (idlePrefetches < IDLE_PREFETCHES_MAX) {
+            idlePrefetches++;
+            fetcher.prefetch(keys, count);
         }
     }
 

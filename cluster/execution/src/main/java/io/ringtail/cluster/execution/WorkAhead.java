@@ -15,9 +15,6 @@ public final class WorkAhead {
     private final RunContext context;
     private final StoreSource storeSource;
 
-    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
-    private int prefetched;
-
     WorkAhead(RunContext context, StoreSource storeSource) {
         this.context = context;
         this.storeSource = storeSource;
@@ -25,13 +22,9 @@ public final class WorkAhead {
 
     /** Brings what the next commands will read closer to the processor. */
     public void prefetch(Key[] keys, int count) {
-        // Writes that go to a leader reach the store in a later turn.
-        if (!context.client().hasFetched() && context.client().openSubmission() == null) {
-            context.session.prefetch(keys, count, true);
+        if (!context.client().hasFetched()) {
+            context.overlay.source().prefetch(keys, count);
             context.overlay.residents().prefetch(keys, count);
-            if (context.peers != null) {
-                prefetched = context.peers.local().stamps.layout().prefetch(keys, count);
-            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.ringtail.cluster.lock.SlotLocks;
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
+import io.ringtail.cluster.replica.ReplicaData;
 import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.SlotStamp;
@@ -40,7 +41,11 @@ public final class Fetcher {
     private final Loop loop;
     private final FetchedMemory memory;
     private final QuorumFetches fetches;
+    private final ReplicaData data;
     private final Record probe = new Record();
+
+    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+    private int prefetched;
 
     public Fetcher(RunContext context, Peers peers) {
         this.context = context;
@@ -49,9 +54,16 @@ public final class Fetcher {
         this.locks = peers.local().locks;
         this.local = peers.local();
         this.loop = peers.loop();
+        this.data = peers.leaders().at.data;
         this.leaderLocks = new LeaderLocks(peers);
         this.memory = new FetchedMemory(quorums.memory());
         this.fetches = new QuorumFetches(context, peers, memory, this::readAtLeader);
+    }
+
+    /** Brings this node's records of some keys closer to the processor, and their stamps. */
+    public void prefetch(Key[] keys, int count) {
+        data.prefetch(keys, count, true);
+        prefetched = local.stamps.layout().prefetch(keys, count);
     }
 
     /** Whether the collection at a key may have elements with records of their own, by what this node holds. */

@@ -74,8 +74,9 @@ public final class SlotOwners {
 
     /** Whether a key needs a leader, and this node knows of none. */
     public boolean lacksLeader(Key key) {
-        return isLed(key)
-                && peers.leaders().at.leader(local.routes(), local.shards().of(key)) == null;
+        Shards shards = local.shards();
+        long leaderId = local.routes().servingId(shards.table(key), shards.partition(key));
+        return isLed(key) && (leaderId == 0 || !peers.leaders().at.speaksWith(leaderId));
     }
 
     public boolean isLed(Key key) {

@@ -65,13 +65,18 @@ final class ChangeCursor {
         return hasNext;
     }
 
-    /** Reads the key of the first change, and nothing else. Returns false if there is none. */
-    boolean firstKey(LogEntry entry, Key into) {
-        of(entry);
-        if (in.remaining() == 0 || in.readVarint(CLEAR) == CLEAR) {
+    /** {@link #next} for the key alone, which goes into the caller's. It stops at a change that has no key. */
+    boolean nextKey(Key into) {
+        int next = in.remaining() == 0 ? CLEAR : in.readVarint(CLEAR);
+        if (next == CLEAR) {
             return false;
         }
         in.readKey(into);
+        if (next == PATCH) {
+            in.readPatch(patch);
+        } else {
+            int ignored = in.skip(in.readVarint(Integer.MAX_VALUE));
+        }
         return true;
     }
 

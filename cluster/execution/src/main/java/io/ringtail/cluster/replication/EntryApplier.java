@@ -6,8 +6,6 @@ import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shards;
 import io.ringtail.cluster.stamp.ProposalStamps;
 import io.ringtail.engine.Notes;
-import io.ringtail.engine.record.Key;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +16,13 @@ final class EntryApplier {
     private final EntryLog log;
     private final Notes notes;
     private final ChangeCursor each = new ChangeCursor();
-    private final Key[] keysAhead = new Key[ReplicaData.PREFETCH_MAX];
-
-    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
-    private int prefetched;
+    private final ChangesAhead ahead;
 
     EntryApplier(LocalShards node, EntryLog log) {
         this.log = log;
         this.node = node;
         notes = node.store.notes();
-        Arrays.setAll(keysAhead, _ -> new Key());
+        ahead = new ChangesAhead(node.locks);
     }
 
     /**
@@ -44,32 +39,19 @@ final class EntryApplier {
         boolean isStored = false;
         try {
             boolean fit = true;
+            ahead.begin(entries, isOwn);
             for (int i = 0; i < entries.size(); i++) {
-                if (i % keysAhead.length == 0 && i + 1 < entries.size()) {
-                    prefetch(entries, i, isOwn, data);
-                }
                 fit &= apply(entries.get(i), isOwn, noted == null ? 0 : id, stamps, shards, data);
             }
             isStored = fit;
             return fit;
         } finally {
             each.release();
+            ahead.release();
             notes.unquote();
             stamps.endStoring(isStored);
             log.changesEnded.incrementAndGet();
         }
-    }
-
-    private void prefetch(List<LogEntry> entries, int first, boolean isOwn, ReplicaData data) {
-        int count = 0;
-        for (int i = first; i < Math.min(entries.size(), first + keysAhead.length); i++) {
-            count += each.firstKey(entries.get(i), keysAhead[count]) ? 1 : 0;
-        }
-        // The proposer releases the locks next.
-        for (int i = 0; isOwn && i < count; i++) {
-            prefetched += node.locks.prefetch(keysAhead[i].slot());
-        }
-        data.prefetch(keysAhead, count, true);
     }
 
     /** @param noteId of the proposal in the commit log; 0 if it is not there */
@@ -85,6 +67,7 @@ final class EntryApplier {
             if (each.kind == ChangeCursor.CLEAR) {
                 throw new MalformedMessageException("a clearing to apply at once");
             }
+            ahead.pass(data);
             if (shards != null && !shards.isReplicated(each.key)) {
                 continue;
             }

@@ -51,9 +51,10 @@ public final class Routes {
 
     /** The same without a look at the objects of the shard, each of which would cost a write a cache miss. */
     public long servingId(Shards.Table table, int partition) {
-        return byTable.get(table) instanceof Leaders leaders
-                ? leaders.ids[partition]
-                : servingId(table.seats[partition].shard());
+        if (byTable.get(table) instanceof Leaders leaders) {
+            return leaders.soleId != 0 ? leaders.soleId : leaders.ids[partition];
+        }
+        return servingId(table.seats[partition].shard());
     }
 
     /** The member that leads all shards of some keyspaces; 0 if there is none. */

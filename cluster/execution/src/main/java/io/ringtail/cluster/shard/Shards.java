@@ -41,6 +41,7 @@ public final class Shards {
         public final Seat[] seats;
         public final Council[] councils;
 
+        private final Shard[] shards;
         private final List<Keyspace> strict;
 
         private Table(Seat[] seats, List<Keyspace> strict) {
@@ -48,6 +49,7 @@ public final class Shards {
             this.seats = seats;
             firstId = seats[0].shard.id;
             terms = seats[0].shard.terms;
+            shards = Arrays.stream(seats).map(Seat::shard).toArray(Shard[]::new);
             councils = Arrays.stream(seats).map(Seat::council).toArray(Council[]::new);
         }
 
@@ -252,7 +254,7 @@ public final class Shards {
     }
 
     public Shard of(Key key) {
-        return seat(key).shard;
+        return table(key).shards[partition(key)];
     }
 
     public Shard of(Keyspace keyspace, int partition) {
@@ -269,7 +271,7 @@ public final class Shards {
         Table table = table(shard.id);
         int partition = slot / slotsEach();
         return table != null && table.councils[partition] == table.councils[shard.partition()]
-                ? table.seats[partition].shard
+                ? table.shards[partition]
                 : null;
     }
 

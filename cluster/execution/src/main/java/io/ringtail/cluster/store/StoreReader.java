@@ -53,6 +53,10 @@ public final class StoreReader {
         spills.finish();
     }
 
+    void prefetch(Key[] keys, int count) {
+        data.prefetch(keys, count, true);
+    }
+
     void read(Key key, Record into, ValuePart part) {
         checkWhole(key);
         if (!tryRead(key, into, part, section.mayWait())) {

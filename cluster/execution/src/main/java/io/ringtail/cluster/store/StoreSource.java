@@ -44,6 +44,11 @@ public final class StoreSource implements Source {
     }
 
     @Override
+    public void prefetch(Key[] next, int count) {
+        reader.prefetch(next, count);
+    }
+
+    @Override
     public @Nullable SortedElements packed(Key key, Record header, HashSpan span) {
         reader.checkWhole(key);
         return reader.residents().packed(key, header, span, section.nowMillis());

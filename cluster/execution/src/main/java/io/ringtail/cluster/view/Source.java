@@ -35,6 +35,9 @@ public interface Source {
         return true;
     }
 
+    /** Brings what reads of these keys will touch closer to the processor. */
+    default void prefetch(Key[] keys, int count) {}
+
     /** A command begins: what an earlier one has announced and not read is of no use to it. */
     default void forgetExpected() {}
 

@@ -46,7 +46,8 @@ public final class ConsistencyLevel {
             case "ONE", "LOCAL_ONE" -> new ConsistencyLevel(upper, 1);
             case "TWO" -> new ConsistencyLevel(upper, 2);
             case "THREE" -> new ConsistencyLevel(upper, 3);
-            case "QUORUM", "LOCAL_QUORUM", "EACH_QUORUM" -> new ConsistencyLevel(upper, 0);
+            case "QUORUM" -> QUORUM;
+            case "LOCAL_QUORUM", "EACH_QUORUM" -> new ConsistencyLevel(upper, 0);
             case "ALL" -> ALL;
             default -> number(upper);
         };

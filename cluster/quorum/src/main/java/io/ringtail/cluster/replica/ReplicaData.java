@@ -372,6 +372,13 @@ public final class ReplicaData implements AutoCloseable {
         }
     }
 
+    /** The same for records that are about to be written, and not to be read. */
+    public void prefetchToAccept(Key[] keys, int count) {
+        if (count > 1) {
+            session.prefetchToAccept(keys, count);
+        }
+    }
+
     /** {@link #read} for any thread that may wait, with a session of its own. */
     public void readWaiting(Key key, Record into) throws IOException {
         readWaiting(key, into, ValuePart.ALL);

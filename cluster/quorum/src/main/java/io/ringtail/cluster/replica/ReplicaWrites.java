@@ -305,7 +305,7 @@ final class ReplicaWrites {
                 throw new MalformedMessageException("a part of a value for one who stands in");
             }
         }
-        data.prefetch(keys, count, true);
+        data.prefetchToAccept(keys, count);
     }
 
     /**

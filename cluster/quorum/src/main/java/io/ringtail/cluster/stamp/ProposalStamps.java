@@ -24,6 +24,9 @@ public final class ProposalStamps {
     private boolean isComplete = true;
     private boolean meetsStrays;
 
+    @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
+    private int prefetched;
+
     public ProposalStamps(StampLayout layout) {
         this.layout = layout;
     }
@@ -100,6 +103,11 @@ public final class ProposalStamps {
 
     public void beginStoring() {
         meetsStrays = false;
+        int touched = 0;
+        for (int i = 0; i < items.size(); i++) {
+            touched += items.get(i).slot.prefetch();
+        }
+        prefetched = touched;
         for (int i = 0; i < items.size(); i++) {
             Item item = items.get(i);
             meetsStrays |= item.slot.beginStoring(item.stamp, item.isWhole);

@@ -181,6 +181,11 @@ public final class SlotStamp {
         return readableCount;
     }
 
+    /** Brings both ends of this object closer to the processor, if the caller keeps the result. */
+    int prefetch() {
+        return position + (comparison == null ? 0 : 1);
+    }
+
     /** The stamp at which the slot is in sync, or {@link Stamp#NONE}. */
     public synchronized Stamp current() {
         return readableCount == NOT_IN_SYNC ? Stamp.NONE : new Stamp(base, readableCount);

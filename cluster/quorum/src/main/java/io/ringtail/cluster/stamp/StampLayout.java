@@ -128,7 +128,7 @@ public final class StampLayout {
     public int prefetch(Key[] keys, int count) {
         int sum = 0;
         for (int i = 0; i < count && stamps.length > 0; i++) {
-            sum += stamps[keys[i].slot()].readableCount();
+            sum += stamps[keys[i].slot()].prefetch();
         }
         return sum;
     }

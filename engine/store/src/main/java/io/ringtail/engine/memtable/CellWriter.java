@@ -23,6 +23,8 @@ import java.nio.ByteOrder;
 final class CellWriter {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    final FreeCells free;
+
     private final Memtable memtable;
     private final NodeWriter nodes;
     private final Region region;
@@ -32,6 +34,7 @@ final class CellWriter {
         this.memtable = memtable;
         this.nodes = nodes;
         region = memtable.region;
+        free = new FreeCells(memtable);
     }
 
     /**
@@ -45,25 +48,61 @@ final class CellWriter {
         return sequence;
     }
 
-    /** @param spare bytes that the record may grow by in its place */
+    /**
+     * A header takes no free cell, because its sequence tells how often it has changed.
+     *
+     * @param spare bytes that the record may grow by in its place
+     */
     long newCell(Record record, int size, int spare, int hasAll) {
-        // What alignment would waste is capacity instead.
-        int capacity = (size + spare + 7) & ~7;
         if ((long) size + spare > SMALL_SIZE_MAX) {
-            long cell = newLargeCell((long) largeBodySize(record) + spare);
+            long bodySize = (long) largeBodySize(record) + spare;
+            long cell = record.isCollection() ? newLargeCell(bodySize) : takeLargeCell(bodySize);
             writeLarge(cell, record);
+            endTaking(cell);
             return cell;
         }
-        long cell = nodes.allocate(CELL_BYTES + capacity);
-        region.putInt(cell, 0);
+        // What alignment would waste is capacity instead.
+        int wanted = (size + spare + 7) & ~7;
+        long taken = record.isCollection() ? 0 : free.take(Math.min(wanted, SMALL_SIZE_MAX));
+        int capacity = taken == 0 ? wanted : memtable.capacity(taken);
+        long cell = taken == 0 ? nodes.allocate(CELL_BYTES + capacity) : taken;
+        if (taken == 0) {
+            region.putInt(cell, 0);
+        }
         region.putInt(cell + CELL_SHAPE, Memtable.shape(capacity, size) | hasAll);
         writeRecord(cell + CELL_BYTES, record);
+        endTaking(cell);
         return cell;
+    }
+
+    /**
+     * The room that a record has left in its cell by shrinking. A record that fills a third may have been given the
+     * rest to grow into. This depends on the cell's content alone, so sums of it do not drift as cells change hands.
+     */
+    int unusedBytes(long cell) {
+        int capacity = memtable.capacity(cell);
+        int size = memtable.isLarge(cell) ? region.getInt(cell + LARGE_SIZE) : memtable.smallSize(cell);
+        return size < capacity / 3 ? capacity - size : 0;
+    }
+
+    /** A free cell or a new one. {@link #endTaking} follows when it has its record. */
+    long takeLargeCell(long bodySize) {
+        long taken = free.take(largeCapacity(bodySize));
+        return taken == 0 ? newLargeCell(bodySize) : taken;
+    }
+
+    /** Makes the sequence of a cell even again, if it was free. Comes before a node leads to the cell. */
+    void endTaking(long cell) {
+        region.putIntRelease(cell, (region.getInt(cell) + 1) & ~1);
+    }
+
+    private static int largeCapacity(long bodySize) {
+        return (int) Math.min(Integer.MAX_VALUE & ~7, (LARGE_BODY + bodySize + 7) & ~7L);
     }
 
     /** A cell's capacity counts from its start when it is large. */
     long newLargeCell(long bodySize) {
-        int capacity = (int) Math.min(Integer.MAX_VALUE & ~7, (LARGE_BODY + bodySize + 7) & ~7L);
+        int capacity = largeCapacity(bodySize);
         long cell = nodes.allocate(capacity);
         region.putInt(cell, 0);
         region.putInt(cell + CELL_SHAPE, 0);

@@ -40,14 +40,14 @@ import java.util.Arrays;
  * the {@linkplain ValuePart part} they want.
  *
  * <p>Invariants, besides the index': (1) a record's bytes are written while its sequence is odd; a reader copies them
- * out and looks at the sequence again (a seqlock, after Linux); of a large record, whose copy may never end while
- * somebody keeps changing it, under the writers' lock after some attempts; (2) a record's capacity never changes, so
- * that even a torn size reads within bounds; (3) a node has its record, and a nest a first member soon, when it is
- * published.
+ * out, and looks at the node and the sequence again (a seqlock, after Linux); of a large record, whose copy may never
+ * end while somebody keeps changing it, under the writers' lock after some attempts; (2) a cell's capacity never
+ * changes, so that even a torn size reads within bounds; (3) a node has its record, and a nest a first member soon,
+ * when it is published.
  *
  * <p>Why in place: a store whose clients overwrite the same keys would otherwise fill, and flush, memtables with
- * nothing but superseded records. What does not fit in place gets a new cell, and the old one is lost until the
- * memtable goes.
+ * nothing but superseded records. What does not fit in place gets another cell, and the old one becomes one of the
+ * {@link FreeCells}.
  *
  * <p>It is one file because the layout of a cell and the readers that take no lock have to be understood together.
  */
@@ -161,7 +161,7 @@ public final class Memtable implements AutoCloseable {
         soleWriter.minHlc = minHlc();
         soleWriter.maxHlc = maxHlc();
         soleWriter.entryCount = entryCount();
-        soleWriter.deadBytes = deadBytes();
+        soleWriter.countAsDead(deadBytes());
         writers = new MemtableWriter[] {soleWriter};
     }
 
@@ -206,7 +206,7 @@ public final class Memtable implements AutoCloseable {
     /** About how many of the used bytes were left by records that have shrunk or been deleted. */
     public long deadBytes() {
         VarHandle.acquireFence();
-        return Arrays.stream(writers).mapToLong(each -> each.deadBytes).sum();
+        return Arrays.stream(writers).mapToLong(MemtableWriter::deadBytes).sum();
     }
 
     public boolean isEmpty() {
@@ -433,7 +433,6 @@ public final class Memtable implements AutoCloseable {
             scratch.wanted[i] = nest == 0 ? keys[i].token() : keys[i].subkeyPlace();
             scratch.keyIndexes[i] = i;
         }
-        scratch.foundKeys = 0;
         index.firstNear(scratch.nodes, scratch.bits, scratch.wanted, count, scratch.heads);
         int found = findCells(count, values && scratch.areBehindNodes, scratch);
         long[] cells = scratch.cells;
@@ -447,12 +446,25 @@ public final class Memtable implements AutoCloseable {
             }
         }
         scratch.touched += touched;
+        scratch.cellCount = found;
         if (found > 0) {
             int size = isLarge(cells[0])
                     ? region.getInt(cells[0] + LARGE_SIZE)
                     : region.getInt(cells[0] + CELL_SHAPE) & SMALL_SIZE_MASK;
             scratch.reachBytes = CELL_BYTES + Math.min(size, PREFETCHED_BYTES_MAX) - Integer.BYTES;
         }
+    }
+
+    /** A bit for each key of the last {@link #prefetch} that seems to have more than an expiry here. */
+    public int keysWithValues(Prefetch scratch) {
+        int keys = 0;
+        for (int i = 0; i < scratch.cellCount; i++) {
+            long record = recordAt(scratch.cells[i]);
+            boolean hasValue = region.getByte(record) != Record.KIND_REGISTER
+                    || (region.getByte(record + 1) & Record.FLAG_VALUE) != 0;
+            keys |= (hasValue ? 1 : 0) << scratch.cellKeys[i];
+        }
+        return keys;
     }
 
     /** Follows all chains side by side, one node in each round. Returns how many lead to a record. */
@@ -479,10 +491,10 @@ public final class Memtable implements AutoCloseable {
                     continue;
                 }
                 if (places[i] == wanted[i] && !index.isNest(node)) {
-                    long cell = NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD));
+                    long cell = cellOf(node);
+                    scratch.cellKeys[found] = scratch.keyIndexes[i];
                     scratch.cells[found++] = cell;
-                    scratch.foundKeys |= 1 << scratch.keyIndexes[i];
-                    scratch.areBehindNodes = cell - node < 2 * NodeIndex.CACHE_LINE_BYTES;
+                    scratch.areBehindNodes = cell > node && cell - node < 2 * NodeIndex.CACHE_LINE_BYTES;
                 } else {
                     nodes[left] = index.nextNear(node);
                     scratch.keyIndexes[left] = scratch.keyIndexes[i];
@@ -504,8 +516,10 @@ public final class Memtable implements AutoCloseable {
         private final int[] heads = new int[PREFETCH_MAX];
         private final int[] keyIndexes = new int[PREFETCH_MAX];
 
-        /** A bit for each key. */
-        private int foundKeys;
+        /** For each of the first cells, the index of its key. */
+        private final int[] cellKeys = new int[PREFETCH_MAX];
+
+        private int cellCount;
 
         // Guesses from the last call. A record that has grown is not behind its node any more.
         private boolean areBehindNodes;
@@ -513,11 +527,6 @@ public final class Memtable implements AutoCloseable {
 
         @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
         private long touched;
-
-        /** Whether the last call has come to a record for one of its keys. */
-        public boolean hasFound(int keyIndex) {
-            return (foundKeys >>> keyIndex & 1) != 0;
-        }
     }
 
     /** Copies into {@code into} what {@code key} holds; false, and {@code into} untouched, when there is nothing. */
@@ -551,15 +560,24 @@ public final class Memtable implements AutoCloseable {
         if (node == 0) {
             return false;
         }
-        long cell = NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD));
+        long cell = cellOf(node);
         int sequence = region.getIntAcquire(cell);
         long record = recordAt(cell);
         boolean same = region.getByte(record) == Record.KIND_REGISTER
                 && region.getByte(record + 1) == Record.FLAG_VALUE
                 && region.getLong(record + 2) == hlc
                 && region.getLong(record + 10) == actor;
+        return same && (sequence & 1) == 0 && isUnchanged(node, cell, sequence);
+    }
+
+    private long cellOf(long node) {
+        return NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD));
+    }
+
+    /** Follows the reads of a cell. The node comes first, because the cell may have been another key's meanwhile. */
+    private boolean isUnchanged(long node, long cell, int sequence) {
         VarHandle.loadLoadFence();
-        return same && (sequence & 1) == 0 && region.getInt(cell) == sequence;
+        return cellOf(node) == cell && region.getInt(cell) == sequence;
     }
 
     /** The node of a key, or the nest of a member; 0 if there is none. */
@@ -577,66 +595,59 @@ public final class Memtable implements AutoCloseable {
                         node + NodeIndex.RECORD, NodeIndex.NEST_BITS, key.subkeyPlace(), key.bytes(), nestNameOffset(key), nestNameSize(key));
     }
 
-    /** Copies a node's record out, or at least a part of its value. */
+    /** Copies a node's record out, or at least a part of its value; again if the writer was at it meanwhile. */
     void load(long node, Record into, ValuePart part) {
-        loadCell(NodeIndex.bytes(region.getIntAcquire(node + NodeIndex.RECORD)), into, part);
-    }
-
-    /** Copies out, again if the writer was at it meanwhile. */
-    void loadCell(long cell, Record into, ValuePart part) {
-        int capacity = capacity(cell);
-        if (capacity >= LARGE_CAPACITY) {
-            loadLarge(cell, capacity, into, part);
-            return;
-        }
-        while (true) {
-            int sequence = region.getIntAcquire(cell);
-            if ((sequence & 1) != 0) {
-                Thread.onSpinWait();
-                continue;
-            }
-            int sizeAndFlag = region.getInt(cell + CELL_SHAPE);
-            int size = sizeAndFlag & SMALL_SIZE_MASK;
-            if (size > capacity) {
-                continue;
-            }
-            // The versions of a register come first; those of siblings are between their values.
-            boolean isCut = part.hasNothing()
-                    && size > Record.MAX_HEADER_SIZE
-                    && region.getByte(cell + CELL_BYTES) == Record.KIND_REGISTER;
-            int copied = isCut ? Record.MAX_HEADER_SIZE : size;
-            byte[] array = into.ownArray(copied);
-            region.read(cell + CELL_BYTES, array, 0, copied);
-            VarHandle.loadLoadFence();
-            if (region.getInt(cell) == sequence) {
-                if (isCut) {
-                    into.wrapPart(array, 0, copied, 0, size);
-                } else {
-                    into.wrapOwn(array, 0, copied).hasAll((sizeAndFlag & HAS_ALL) != 0);
-                }
-                return;
-            }
-        }
-    }
-
-    private void loadLarge(long cell, int capacity, Record into, ValuePart part) {
-        // A reader that holds other stripes may not wait for the lock.
-        for (int attempt = 0; attempt < LARGE_ATTEMPTS || lock.isHeldByCurrentThread(); attempt++) {
-            if (tryLoadLarge(cell, capacity, into, part)) {
+        for (int attempts = 1; !tryLoad(node, into, part); attempts++) {
+            // A reader that holds other stripes may not wait for the lock.
+            if (attempts >= LARGE_ATTEMPTS && isLarge(cellOf(node)) && !lock.isHeldByCurrentThread()) {
+                loadLocked(node, into, part);
                 return;
             }
             Thread.onSpinWait();
         }
+    }
+
+    private void loadLocked(long node, Record into, ValuePart part) {
         lock.lock();
         try {
-            boolean loaded = tryLoadLarge(cell, capacity, into, part);
+            boolean loaded = tryLoad(node, into, part);
             assert loaded;
         } finally {
             lock.unlock();
         }
     }
 
-    private boolean tryLoadLarge(long cell, int capacity, Record into, ValuePart part) {
+    private boolean tryLoad(long node, Record into, ValuePart part) {
+        long cell = cellOf(node);
+        int capacity = capacity(cell);
+        if (capacity >= LARGE_CAPACITY) {
+            return tryLoadLarge(node, cell, capacity, into, part);
+        }
+        int sequence = region.getIntAcquire(cell);
+        int sizeAndFlag = region.getInt(cell + CELL_SHAPE);
+        int size = sizeAndFlag & SMALL_SIZE_MASK;
+        if ((sequence & 1) != 0 || size > capacity) {
+            return false;
+        }
+        // The versions of a register come first; those of siblings are between their values.
+        boolean isCut = part.hasNothing()
+                && size > Record.MAX_HEADER_SIZE
+                && region.getByte(cell + CELL_BYTES) == Record.KIND_REGISTER;
+        int copied = isCut ? Record.MAX_HEADER_SIZE : size;
+        byte[] array = into.ownArray(copied);
+        region.read(cell + CELL_BYTES, array, 0, copied);
+        if (!isUnchanged(node, cell, sequence)) {
+            return false;
+        }
+        if (isCut) {
+            into.wrapPart(array, 0, copied, 0, size);
+        } else {
+            into.wrapOwn(array, 0, copied).hasAll((sizeAndFlag & HAS_ALL) != 0);
+        }
+        return true;
+    }
+
+    private boolean tryLoadLarge(long node, long cell, int capacity, Record into, ValuePart part) {
         int sequence = region.getIntAcquire(cell);
         int start = largeStart(cell);
         int size = region.getInt(cell + LARGE_SIZE);
@@ -654,8 +665,7 @@ public final class Memtable implements AutoCloseable {
         for (int at = 0; at < copied; at += COPY_BYTES) {
             region.read(cell + LARGE_BODY + from + at, array, headerSize + at, Math.min(COPY_BYTES, copied - at));
         }
-        VarHandle.loadLoadFence();
-        if (region.getInt(cell) != sequence) {
+        if (!isUnchanged(node, cell, sequence)) {
             return false;
         }
         into.wrapPart(array, 0, headerSize + copied, from, size);

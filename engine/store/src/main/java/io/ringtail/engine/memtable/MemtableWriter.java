@@ -7,7 +7,6 @@ import static io.ringtail.engine.memtable.Memtable.GENERATION_SHIFT;
 import static io.ringtail.engine.memtable.Memtable.HAS_ALL;
 import static io.ringtail.engine.memtable.Memtable.LARGE_BODY;
 import static io.ringtail.engine.memtable.Memtable.LARGE_CAPACITY;
-import static io.ringtail.engine.memtable.Memtable.LARGE_SIZE;
 import static io.ringtail.engine.memtable.Memtable.SMALL_SIZE_MAX;
 import static io.ringtail.engine.memtable.Memtable.nestNameOffset;
 import static io.ringtail.engine.memtable.Memtable.nestNameSize;
@@ -41,8 +40,8 @@ public final class MemtableWriter {
     long minHlc = -1L;
     int entryCount;
 
-    /** See {@link Memtable#deadBytes}. One writer's may be negative. */
-    long deadBytes;
+    /** Those outside of free cells. */
+    private long deadBytes;
 
     private final Memtable memtable;
     private final Region region;
@@ -76,6 +75,16 @@ public final class MemtableWriter {
     /** Another writer of the same memtable, for a thread that locks stripes. It may go beyond the capacity. */
     public MemtableWriter beside() {
         return memtable.addWriter();
+    }
+
+    /** See {@link Memtable#deadBytes}. One writer's may be negative. */
+    long deadBytes() {
+        return deadBytes + cells.free.deadBytes;
+    }
+
+    /** Takes over the dead bytes of all writers, when nothing more will be written. */
+    void countAsDead(long bytes) {
+        deadBytes = bytes - cells.free.deadBytes;
     }
 
     /** Whether a key and a record of these sizes surely still fit. */
@@ -176,7 +185,7 @@ public final class MemtableWriter {
         if (!memtable.isLarge(cell)) {
             return false;
         }
-        memtable.loadCell(cell, existing, ValuePart.NONE);
+        memtable.load(node, existing, ValuePart.NONE);
         if (!patch.isOf(existing)
                 || Record.compareVersion(patch.hlc(), patch.actor(), existing.hlc(), existing.actor()) <= 0) {
             return false;
@@ -187,6 +196,7 @@ public final class MemtableWriter {
             return false;
         }
         patch.headerInto(existing);
+        int unusedBefore = cells.unusedBytes(cell);
         if (after <= memtable.capacity(cell) - LARGE_BODY) {
             int sequence = cells.beginChange(cell);
             cells.writePatch(cell, existing, patch, before, after);
@@ -196,11 +206,15 @@ public final class MemtableWriter {
             if (after > copiedMax || !hasRoom(0, body)) {
                 return false;
             }
-            long grown = cells.newLargeCell(body);
+            long grown = cells.takeLargeCell(body);
             cells.copyValue(cell, grown, before);
             cells.writePatch(grown, existing, patch, before, after);
+            cells.endTaking(grown);
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(grown));
+            cells.free.add(cell, 0);
+            cell = grown;
         }
+        deadBytes += cells.unusedBytes(cell) - unusedBefore;
         noteHlc(existing);
         return true;
     }
@@ -255,6 +269,7 @@ public final class MemtableWriter {
 
     /** @param node of the key, which was just looked for; 0 if it has none */
     private void publish(Key key, long node, Room room) {
+        deadBytes += cells.unusedBytes(room.cell);
         if (node == 0) {
             link(makeNode(key), room.cell);
         } else {
@@ -293,7 +308,7 @@ public final class MemtableWriter {
         if (cells.supersedes(incoming, cell)) {
             return store(node, cell, incoming) ? Outcome.MERGED : Outcome.NO_ROOM;
         }
-        loadToMerge(cell, incoming);
+        loadToMerge(node, cell, incoming);
         boolean hidden = incoming.isHiddenBy(existing);
         if (hidden) {
             refusedHlc = existing.hidingHlc(incoming);
@@ -338,6 +353,7 @@ public final class MemtableWriter {
         baseSize = 0;
         wroteMerged = false;
         writtenCell = cells.newCell(incoming, incoming.size(), spare, hasAll);
+        deadBytes += cells.unusedBytes(writtenCell);
         link(node, writtenCell);
     }
 
@@ -375,7 +391,7 @@ public final class MemtableWriter {
         if (cells.supersedes(incoming, cell)) {
             return store(node, cell, incoming);
         }
-        loadToMerge(cell, incoming);
+        loadToMerge(node, cell, incoming);
         return store(node, cell, existing.merge(incoming));
     }
 
@@ -383,9 +399,9 @@ public final class MemtableWriter {
      * Has {@link #existing} be what the cell holds, as far as a merge with {@code incoming} looks at it: values only
      * when it may compare them.
      */
-    private void loadToMerge(long cell, Record incoming) {
+    private void loadToMerge(long node, long cell, Record incoming) {
         if (memtable.isLarge(cell) && !incoming.isCausal()) {
-            memtable.loadCell(cell, existing, ValuePart.NONE);
+            memtable.load(node, existing, ValuePart.NONE);
             boolean isSameVersion = incoming.hasValue()
                     && existing.hasValue()
                     && incoming.hlc() == existing.hlc()
@@ -394,7 +410,7 @@ public final class MemtableWriter {
                 return;
             }
         }
-        memtable.loadCell(cell, existing, ValuePart.ALL);
+        memtable.load(node, existing, ValuePart.ALL);
     }
 
     private boolean store(long node, long cell, Record record) {
@@ -406,10 +422,11 @@ public final class MemtableWriter {
         int size = record.size();
         int capacity = memtable.capacity(cell);
         boolean isLarge = capacity >= LARGE_CAPACITY;
-        boolean inPlace = isLarge ? CellWriter.largeBodySize(record) <= capacity - LARGE_BODY : size <= capacity;
-        assert inPlace || !record.isPart();
+        boolean fits = isLarge ? CellWriter.largeBodySize(record) <= capacity - LARGE_BODY : size <= capacity;
+        assert fits || !record.isPart();
+        boolean inPlace = fits && !(FreeCells.isWorthFreeing(capacity, record) && hasRoom(0, size));
         // Headers of collections grow again and again, by a little. So do sparse HyperLogLogs.
-        int spare = !inPlace && (record.isCausal() || size - capacity <= capacity >>> 5) ? size >>> 2 : 0;
+        int spare = !fits && (record.isCausal() || size - capacity <= capacity >>> 5) ? size >>> 2 : 0;
         if (spare > 0 && record.isCollection() && region.getInt(cell) >= 2 * GROWING_CHANGES) {
             // It has filled its cell step by step. Growing by quarters, it would leave four times its size behind.
             spare = size;
@@ -422,7 +439,7 @@ public final class MemtableWriter {
             return false;
         }
         noteHlc(record);
-        countDead(cell, isLarge, record);
+        deadBytes += addedTombstones(cell, record) * TOMBSTONE_BYTES - cells.unusedBytes(cell);
         baseSize = !isLarge && record.isCausal() && memtable.isBase(cell) ? memtable.copySmall(cell, base) : 0;
         wroteMerged = record == existing;
         writtenCell = inPlace ? cell : cells.newCell(record, size, spare, hasAll);
@@ -436,26 +453,28 @@ public final class MemtableWriter {
             }
             region.putIntRelease(cell, sequence + 2);
         } else {
-            // The sequence goes on, because it also tells how often the key has changed.
-            region.putInt(writtenCell, region.getInt(cell) + 2);
+            if (record.isCollection()) {
+                // The sequence goes on, because it also tells how often the header has changed.
+                region.putInt(writtenCell, region.getInt(cell) + 2);
+            }
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(writtenCell));
+            // What growing records leave behind is no reason for a flush.
+            cells.free.add(cell, fits ? capacity : 0);
         }
+        deadBytes += cells.unusedBytes(writtenCell);
         return true;
     }
 
-    /** Comes before a record takes the place of what a cell holds. */
-    private void countDead(long cell, boolean isLarge, Record record) {
+    /** How many more tombstones there are when a record takes the place of what a cell holds: -1, 0 or 1. */
+    private int addedTombstones(long cell, Record record) {
         if (record.isPart()) {
-            return;
+            return 0;
         }
-        int oldSize = isLarge ? region.getInt(cell + LARGE_SIZE) : memtable.smallSize(cell);
         long old = memtable.recordAt(cell);
         boolean wasDeleted =
                 region.getByte(old) == Record.KIND_REGISTER && (region.getByte(old + 1) & Record.FLAG_TOMBSTONE) != 0;
         boolean isDeleted = !record.isCausal() && record.isTombstone();
-        deadBytes += (isDeleted ? TOMBSTONE_BYTES : 0) - (wasDeleted ? TOMBSTONE_BYTES : 0);
-        // A record that outgrows its cell fills no room that was dead before.
-        deadBytes += oldSize - Math.min(record.size(), Math.max(oldSize, memtable.capacity(cell)));
+        return (isDeleted ? 1 : 0) - (wasDeleted ? 1 : 0);
     }
 
     private void noteHlc(Record record) {

@@ -14,12 +14,13 @@ public final class BusySlots {
     private static final int STALL_MILLIS = 500;
 
     // Both are empty on a node that has always been alone.
-    private int[] openLanes = {};
+    private int[] furtherLanes = {};
     private int[] writtenMillis = {};
 
     private int[] stalledMillis = {};
-    // Every read asks about its slot. These bits stay in the processor's cache, and the arrays do not.
+    // Every job asks about its slot. These bits stay in the processor's cache, and the arrays do not.
     private final BitSet open = new BitSet();
+    private final BitSet shared = new BitSet();
     private final BitSet mayStall = new BitSet();
 
     /** 0 if no slot has stalled lately. */
@@ -27,21 +28,28 @@ public final class BusySlots {
 
     /** A pipeline or another node has jobs under way for a slot. */
     public void opened(int slot) {
-        if (openLanes.length == 0) {
-            openLanes = new int[HashSlot.COUNT];
+        if (furtherLanes.length == 0) {
+            furtherLanes = new int[HashSlot.COUNT];
             writtenMillis = new int[HashSlot.COUNT];
         }
-        openLanes[slot]++;
+        if (open.get(slot)) {
+            furtherLanes[slot]++;
+            shared.set(slot);
+        }
         open.set(slot);
     }
 
     public void closed(int slot) {
-        open.set(slot, --openLanes[slot] > 0);
+        if (shared.get(slot)) {
+            shared.set(slot, --furtherLanes[slot] > 0);
+        } else {
+            open.clear(slot);
+        }
     }
 
     /** How many pipelines and batches of other nodes have jobs under way for a slot. */
     public int laneCount(int slot) {
-        return open.get(slot) ? openLanes[slot] : 0;
+        return shared.get(slot) ? 1 + furtherLanes[slot] : open.get(slot) ? 1 : 0;
     }
 
     /** Such a job has been answered, and was no read. */

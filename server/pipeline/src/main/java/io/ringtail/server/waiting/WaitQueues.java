@@ -145,7 +145,7 @@ public final class WaitQueues implements KeyListener {
     }
 
     public boolean hasLines(int slot) {
-        return linesOfSlot.get(slot) > 0;
+        return lineCount > 0 && linesOfSlot.get(slot) > 0;
     }
 
     /** How many places in lines are taken. */

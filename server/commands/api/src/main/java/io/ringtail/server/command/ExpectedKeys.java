@@ -140,8 +140,7 @@ public final class ExpectedKeys {
     }
 
     /** The expected key that argument {@code index} names; null when that is another. */
-    @Nullable
-    Key find(Request request, int database, int index) {
+    public @Nullable Key find(Request request, int database, int index) {
         if (expectedCount == 0 || request.array() != expectedArray || database != expectedDatabase) {
             return null;
         }

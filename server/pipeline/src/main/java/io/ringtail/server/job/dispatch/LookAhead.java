@@ -25,7 +25,7 @@ public final class LookAhead {
     /** Requests behind one that waits whose records are fetched with its own. */
     private static final int FETCHED_MAX = 63;
 
-    /** Queued jobs have about one key each, and the last of them may have as many again. */
+    /** Half of a batch, because the job that is taken last may add up to so many keys. */
     private static final int JOBS_AHEAD = Execution.PREFETCH_MAX / 2;
 
     private final CommandTable table;

@@ -160,6 +160,7 @@ final class Lanes {
         final boolean isWide;
         final boolean isForeignRead;
         final int number;
+        final long bytes;
         /** Null if the job's route may be out of date. */
         @Nullable
         Destination routed;
@@ -169,6 +170,7 @@ final class Lanes {
             this.isForeignRead = to.way() != Way.IN_GROUP;
             this.number = number;
             this.job = job;
+            this.bytes = job.bytes();
             this.isWide = to.isWide();
         }
     }
@@ -306,7 +308,7 @@ final class Lanes {
                 entry.routed = null;
                 if (takesMore) {
                     jobs.add(entry.job);
-                    batchBytes += entry.job.bytes();
+                    batchBytes += entry.bytes;
                 }
             }
             JobBatch.Client of =
@@ -409,7 +411,7 @@ final class Lanes {
             }
             jobCount--;
             wideCount -= first.isWide ? 1 : 0;
-            bytes -= first.job.bytes();
+            bytes -= first.bytes;
             listener.answered(first.job);
             window.answered(first.job);
         }

@@ -111,10 +111,12 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
 
     /** Adds the keys that a request names. A key that is too long is left out: the handler refuses it. */
     public Plan addKeys(Command command, Request request, int database) {
-        if (hasOneKey(command)) {
-            addKey(database, request, command.firstKey());
-        } else {
+        if (!hasOneKey(command)) {
             KeyPositions.forEach(command, request, index -> addKey(database, request, index));
+        } else if (call.expected().find(request, database, 1) instanceof Key known) {
+            nextKey().setEncoded(known.bytes(), 0, known.size());
+        } else {
+            addKey(database, request, 1);
         }
         return this;
     }
