@@ -81,8 +81,8 @@ public final class AntiEntropy {
     private volatile EqualSlots equalSlots = EqualSlots.NONE;
     private int cycles;
     /**
-     * A disk that was rolled back unnoticed may hold keys that no stamp accounts for. A store that began empty has
-     * none, so a new cluster does not hash all that is being loaded. Confined to the loop.
+     * A disk that was rolled back unnoticed may hold keys that no stamp accounts for. A new node compares all too: the
+     * stamps of all slots are far more bytes than the hashes of a small store. Confined to the loop.
      */
     private boolean hasComparedAll;
     /** Shuffles the jobs of a cycle. Confined to the loop. */
@@ -113,7 +113,6 @@ public final class AntiEntropy {
         this.random = random;
         this.options = options;
         this.books = books;
-        this.hasComparedAll = store.isEmpty();
         LeafHashes leaves = new LeafHashes(
                 store, times, options.leafBits(), ring, monotonic::nanoTime, monotonic::runUnhurried, flaws);
         RepairedData data = new RepairedData(store, times, ringView, clock, flaws);

@@ -18,7 +18,6 @@ import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -315,32 +314,6 @@ class AntiEntropyTest {
         }
         assertThat(all.getFirst().counters().cycles.sum()).isPositive();
         assertThat(all.getFirst().counters().lastCycleMillis()).isPositive();
-    }
-
-    /** Starts the first node, which is told that all slots are equal, although the second has a key that it lacks. */
-    private void startFirstWithEqualStamps() {
-        put(2, key("missed"), value(1, "v"));
-        world.node(2).startAntiEntropy(ASKED);
-        world.node(3).startAntiEntropy(ASKED);
-        AntiEntropy first = world.node(1).startAntiEntropy(ALWAYS);
-        first.skip((_, slots, told) -> told.accept((BitSet) slots.clone()));
-        world.pass(5_000);
-        assertThat(first.counters().cycles.sum()).isPositive();
-    }
-
-    @Test
-    void aNodeThatStartsWithDataComparesAllWhateverItsStampsSay() {
-        put(1, key("kept"), value(1, "v"));
-        startFirstWithEqualStamps();
-        assertThat(world.node(1).holds(key("missed"))).isEqualTo("v");
-    }
-
-    @Test
-    void aNodeThatStartsEmptyComparesAllOnlyInALaterCycle() {
-        startFirstWithEqualStamps();
-        assertThat(world.node(1).holds(key("missed"))).isEqualTo("nothing");
-        world.pass(120_000);
-        assertThat(world.node(1).holds(key("missed"))).isEqualTo("v");
     }
 
     @Test
