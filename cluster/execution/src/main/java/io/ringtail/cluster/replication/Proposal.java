@@ -82,6 +82,12 @@ final class Proposal {
     /** Whether a follower or a delegate may have found the proposal committed, without this node knowing. */
     private boolean mayBeCommitted;
 
+    /** How many of the {@link #holders} are of a quick round. Such a holder may have stored the entries. */
+    private int quickHolderCount;
+
+    /** Whether a follower has accepted a quick round. That confirms the reads for all later rounds. */
+    private boolean hasConfirmedReads;
+
     Proposal(Proposing shared, DraftBatch batch, byte[] body) {
         this.shared = shared;
         this.batch = batch;
@@ -89,7 +95,6 @@ final class Proposal {
         at = shared.at;
         node = at.node;
         id = batch.id;
-        mayBeCommitted = batch.earliest == Earliest.ON_ACCEPTANCE;
         entries = LogEntry.allOf(body);
         stamps = new ProposalStamps(batch.shards.stamps);
         stripes = shared.follower.stripesOf(id, entries);
@@ -270,6 +275,27 @@ final class Proposal {
         }
     }
 
+    void sentTo(Long memberId, CommitWay way) {
+        holders.add(memberId);
+        quickHolderCount += way instanceof CommitWay.Quick ? 1 : 0;
+    }
+
+    /** A member has not taken what a round of this way has sent it. */
+    void refusedBy(Long memberId, CommitWay way) {
+        if (holders.remove(memberId) && way instanceof CommitWay.Quick) {
+            quickHolderCount--;
+        }
+    }
+
+    /** A follower has accepted a round of this way, which may be closed by now. */
+    void acceptedIn(CommitWay way) {
+        hasConfirmedReads |= way instanceof CommitWay.Quick;
+    }
+
+    boolean hasConfirmedReads() {
+        return hasConfirmedReads;
+    }
+
     /** An answer is lost or has come too late to count, so the member may also get the proposal late. */
     void missedAnswer() {
         mayBeCommitted = true;
@@ -282,6 +308,7 @@ final class Proposal {
                 && held != null
                 && !holders.isEmpty()
                 && !mayBeCommitted
+                && quickHolderCount == 0
                 && delegated.isEmpty()
                 && node.hasDelegates()) {
             Retraction.begin(at, id, holders, () -> giveUp(refusal));

@@ -212,7 +212,7 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
 
     private void send(Long member, MessageWriter message) {
         if (at.calls.send(member, message, isUnhurried(member), node.options.writeTimeoutMillis(), this)) {
-            proposal.holders.add(member);
+            proposal.sentTo(member, way);
             unanswered++;
             if (phase instanceof Copying(OwnCopies copies)) {
                 copies.await(1);
@@ -230,7 +230,7 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
      */
     private void sendWhole(long memberId, TrustedReads toConfirm) {
         shared.abridging.lackedBase(memberId);
-        proposal.holders.remove(Long.valueOf(memberId));
+        proposal.refusedBy(memberId, way);
         if (phase == Voting.OPEN || phase instanceof Copying) {
             sendAgain(memberId, toConfirm);
             proposal.forgetIfOver(memberId);
@@ -322,8 +322,10 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
         if (!isUnhurried(memberId)) {
             at.quorums.noteWriteLatency(memberId, at.loop.nanoTime() - sentNanos);
         }
-        if (!verdict.isAcceptance() && verdict != Verdict.UNLOGGED) {
-            proposal.holders.remove(Long.valueOf(memberId));
+        if (verdict.isAcceptance()) {
+            proposal.acceptedIn(way);
+        } else if (verdict != Verdict.UNLOGGED) {
+            proposal.refusedBy(memberId, way);
         }
         count(memberId, verdict);
         if (phase == Voting.CLOSED && (votes.haveMajority() || verdict == Verdict.STORED)) {
@@ -358,7 +360,10 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
         if (doubts == null) {
             doubts = new DoubtedReads(at, shards.ring, batch.reads, votes.councils, votes.accepted);
         }
-        doubts.add(memberId, doubted, wereRight -> doubtDecided(memberId, isHeld, wereRight));
+        doubts.add(
+                memberId,
+                doubted,
+                wereRight -> doubtDecided(memberId, isHeld, wereRight || proposal.hasConfirmedReads()));
         evaluate();
     }
 
@@ -368,7 +373,7 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
             return;
         }
         if (!isHeld) {
-            proposal.holders.remove(Long.valueOf(memberId));
+            proposal.refusedBy(memberId, way);
         }
         count(memberId, wereReadsRight ? Verdict.ACCEPTED : Verdict.UNCONFIRMED);
         answered(memberId, false);
