@@ -211,16 +211,27 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
     }
 
     private void send(Long member, MessageWriter message) {
-        if (at.calls.send(member, message, isUnhurried(member), node.options.writeTimeoutMillis(), this)) {
-            proposal.sentTo(member, way);
+        if (trySend(member, message)) {
             unanswered++;
             if (phase instanceof Copying(OwnCopies copies)) {
                 copies.await(1);
             }
             batch.trace(member, "propose", "");
         } else {
+            proposal.refusedBy(member, way);
             votes.countUnsent();
             answers.heard(member, false);
+        }
+    }
+
+    /** The heap may run out after the message has left. The member then still counts as a holder. */
+    private boolean trySend(Long member, MessageWriter message) {
+        proposal.sentTo(member, way);
+        try {
+            return at.calls.send(member, message, isUnhurried(member), node.options.writeTimeoutMillis(), this);
+        } catch (OutOfMemoryError e) {
+            answers.heard(member, false);
+            throw e;
         }
     }
 
