@@ -14,8 +14,8 @@ final class KeyBatch {
     static final int MAX_BYTES = 256 << 20;
 
     private final String instead;
-    private byte[] bytes = new byte[1024];
-    private int[] ends = new int[64];
+    private byte[] bytes = new byte[256];
+    private int[] ends = new int[16];
     private int count;
     private int size;
 
