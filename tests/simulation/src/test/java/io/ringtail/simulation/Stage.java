@@ -134,6 +134,15 @@ final class Stage implements AutoCloseable {
         return reply;
     }
 
+    /** Each request comes from a client of its own, all in one turn. Returns the list that will get their replies. */
+    List<String> sendInOneTurn(int node, List<String> requests) {
+        List<String> replies = new ArrayList<>();
+        Entrance entrance = node(node).entrance(clients++);
+        entrance.loop().arrive(0, () -> requests.forEach(each -> entrance.ask(
+                ConsistencyLevel.QUORUM, Requests.parse(each), reply -> replies.add(Result.text(reply)))));
+        return replies;
+    }
+
     /** Sends requests that have a semicolon between them. Returns the list to which their replies will be added. */
     List<String> pipeline(int node, String lines) {
         List<String> replies = new ArrayList<>();
@@ -243,6 +252,11 @@ final class Stage implements AutoCloseable {
     void loseProposal(int index) {
         int[] count = {0};
         world.network().lose((_, _, type) -> type == MessageType.PROPOSE.code() && count[0]++ == index);
+    }
+
+    /** The heap of its sender runs out whenever a message with a proposal has left. */
+    void exhaustHeapAfterProposals(boolean isSo) {
+        world.network().exhaustHeapAfter(type -> isSo && type == MessageType.PROPOSE.code());
     }
 
     /** Decides about each request as it arrives. */

@@ -12,9 +12,11 @@ import io.ringtail.cluster.stamp.StampSource;
 import io.ringtail.cluster.stamp.TrustedReads;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.WriteKind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * its loop.
  */
 final class DraftBatch {
+    private static final byte[] NO_BODY = {};
+
     final long id;
     final Shards shards;
     /** Null when its shards have different replicas. */
@@ -29,14 +33,16 @@ final class DraftBatch {
 
     final @Nullable ConsistencyLevel level;
     final Earliest earliest;
-    /** Borrowed until the turn ends. */
-    final MessageWriter bytes;
 
     final List<Proposed> parts = new ArrayList<>();
     final List<RequestTrace> traces = new ArrayList<>();
     final List<StampSource> stampSources = new ArrayList<>();
     final TrustedReads reads = new TrustedReads();
 
+    /** Borrowed until the batch is sealed. */
+    private @Nullable MessageWriter writer;
+
+    private byte[] body = NO_BODY;
     private Payload payload = Payload.RECORDS;
     private WriteKind kind;
     private boolean isPlain = true;
@@ -44,9 +50,9 @@ final class DraftBatch {
     private int entryCount;
     private int commandCount;
 
-    DraftBatch(long id, Draft first, MessageWriter bytes) {
+    DraftBatch(long id, Draft first, MessageWriter writer) {
         this.id = id;
-        this.bytes = bytes.writeTagged(LogEntry.HOLD, 0, 0);
+        this.writer = writer.writeTagged(LogEntry.HOLD, 0, 0);
         shards = first.shards;
         council = first.council;
         level = first.level;
@@ -56,7 +62,8 @@ final class DraftBatch {
 
     boolean takes(Draft entry, boolean keepsKindsApart) {
         // Reads of the keys of a proposal wait until all of it is stored, which takes long for chunks.
-        return (!keepsKindsApart || entry.kind == kind)
+        return writer != null
+                && (!keepsKindsApart || entry.kind == kind)
                 && chunks() == null
                 && entry.earliest == earliest
                 && entry.shards == shards
@@ -65,7 +72,7 @@ final class DraftBatch {
     }
 
     void add(Draft entry, EntryListener listener) {
-        entry.appendTo(bytes);
+        entry.appendTo(Objects.requireNonNull(writer));
         oldestHlc = Math.min(oldestHlc, entry.oldestHlc);
         kind = kind.and(entry.kind);
         payload = payload.with(entry.payload);
@@ -82,11 +89,25 @@ final class DraftBatch {
         }
     }
 
-    byte[] toBody(long nowHlc) {
-        bytes.setLong(LogEntry.OLDEST_OFFSET, oldestHlc);
-        bytes.setLong(LogEntry.NEWEST_OFFSET, nowHlc);
-        byte[] body = bytes.toByteArray();
-        body[0] = hasChanges() ? LogEntry.HOLD : LogEntry.CHECK;
+    int size() {
+        return Objects.requireNonNull(writer).size();
+    }
+
+    /** Takes no further entries, and gives its writer back, so that the next batch of this turn need not grow one. */
+    void seal(Consumer<MessageWriter> lender) {
+        if (writer instanceof MessageWriter borrowed) {
+            body = borrowed.toByteArray();
+            writer = null;
+            lender.accept(borrowed);
+        }
+    }
+
+    byte[] toBody(long nowHlc, Consumer<MessageWriter> lender) {
+        seal(lender);
+        ByteBuffer.wrap(body)
+                .put(hasChanges() ? LogEntry.HOLD : LogEntry.CHECK)
+                .putLong(LogEntry.OLDEST_OFFSET, oldestHlc)
+                .putLong(LogEntry.NEWEST_OFFSET, nowHlc);
         return body;
     }
 

@@ -11,6 +11,7 @@ import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +21,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposer {
 
-    /** Bytes at which a proposal takes no further entries. */
-    private static final int PROPOSAL_BYTES = 1 << 20;
+    /**
+     * Bytes at which a proposal takes no further entries. A full one fits the buffers that writers and connections keep,
+     * and stays in the processor's cache from one copy to the next.
+     */
+    private static final int PROPOSAL_BYTES = 128 << 10;
+
+    private static final int SPARE_COUNT_MAX = 4;
 
     private final ShardLoop at;
     private final Proposing shared;
     private final List<DraftBatch> open = new ArrayList<>();
     private final ArrayDeque<MessageWriter> spare = new ArrayDeque<>();
+    private final Consumer<MessageWriter> toSpare = this::keep;
     private @Nullable Draft draft;
 
     /** @param isDown what gossip says of a member */
@@ -63,8 +70,13 @@ public final class Proposer {
         // Only a proposal that is not quick can tell its kind.
         entry.staysQuickIf(!keepsKindsApart || entry.kind == WriteKind.ADDS);
         for (int i = open.size() - 1; i >= 0 && entry.council != null && listener.chunks() == null; i--) {
-            if (open.get(i).takes(entry, keepsKindsApart) && open.get(i).bytes.size() < PROPOSAL_BYTES) {
-                open.get(i).add(entry, listener);
+            DraftBatch batch = open.get(i);
+            if (batch.takes(entry, keepsKindsApart)) {
+                if (batch.size() >= PROPOSAL_BYTES) {
+                    batch.seal(toSpare);
+                    break;
+                }
+                batch.add(entry, listener);
                 shared.pendingEntries++;
                 return;
             }
@@ -80,18 +92,20 @@ public final class Proposer {
         shared.forgetting.endTurn();
         for (int i = 0; i < open.size(); i++) {
             begin(open.get(i));
-            if (spare.size() < 4) {
-                spare.push(open.get(i).bytes.beginBare());
-            }
         }
         open.clear();
     }
 
+    private void keep(MessageWriter writer) {
+        if (spare.size() < SPARE_COUNT_MAX) {
+            spare.push(writer.beginBare());
+        }
+    }
 
     private void begin(DraftBatch batch) {
         byte[] body;
         try {
-            body = batch.toBody(at.node.clock.nowHlc());
+            body = batch.toBody(at.node.clock.nowHlc(), toSpare);
         } catch (OutOfMemoryError e) {
             at.later(0, () -> batch.end(shared, Fate.VOID, Failure.NO_MEMORY));
             return;

@@ -39,7 +39,7 @@ public final class Changes {
     private static final int CHANGE_BYTES = 300;
 
     /** What is kept for the next command: of one change's array, of all changes, and of the list. */
-    private static final int KEPT_BYTES_MAX = 4096;
+    private static final int KEPT_BYTES_MAX = 16 << 10;
 
     private static final int SPARE_BYTES_MAX = 256 << 10;
     private static final int KEPT_PLACES_MAX = 4096;

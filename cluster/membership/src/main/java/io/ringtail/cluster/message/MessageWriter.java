@@ -65,7 +65,10 @@ public final class MessageWriter {
         if (bytes.length - at < count) {
             // With room for the few bytes that follow a large value, which would else double the array.
             long wanted = Math.min(Math.max(2L * bytes.length, 256L + at + count), Integer.MAX_VALUE - 16);
-            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(at, count), (int) wanted));
+            int needed = Math.addExact(at, count);
+            // Doubling must not make an array too large to be kept for a message that is not.
+            int limit = needed <= KEPT_BYTES ? KEPT_BYTES : Integer.MAX_VALUE;
+            bytes = Arrays.copyOf(bytes, Math.clamp(wanted, needed, limit));
         }
         size = at + count;
         return at;

@@ -68,6 +68,15 @@ class FrameReaderTest {
     }
 
     @Test
+    void theArrayOfFramesUnderAMebibyteIsKept() {
+        byte[] frame = RawPeer.framed(new byte[900_000]);
+        feed(frame, 0, 600_000);
+
+        assertThat(feed(frame, 600_000, frame.length)).hasSize(1);
+        assertThat(reader.capacityBytes()).isBetween(frame.length, 1 << 20);
+    }
+
+    @Test
     void allReadersTogetherHaveABound() {
         byte[] large = RawPeer.framed(new byte[4 << 20]);
         feed(large, 0, 3 << 20);

@@ -64,6 +64,7 @@ public final class SimulatedNetwork {
     private double duplicateProbability;
     private IntPredicate mayBeDuplicated = type -> false;
     private Loss loss = (from, to, type) -> false;
+    private IntPredicate exhaustsHeap = type -> false;
     private Traffic traffic = new Traffic(0, 0, 0);
 
     /** @param batches times that messages were put on a link: those of one turn for one peer go together */
@@ -271,6 +272,17 @@ public final class SimulatedNetwork {
 
     boolean loses(SimulatedMachine from, SimulatedMachine to, int type) {
         return loss.takes(from, to, type);
+    }
+
+    /** The sender's heap runs out when a request has just left. The requests are chosen by their first byte. */
+    public void exhaustHeapAfter(IntPredicate types) {
+        exhaustsHeap = types;
+    }
+
+    void maybeExhaustHeap(int type) {
+        if (exhaustsHeap.test(type)) {
+            throw new OutOfMemoryError("simulated");
+        }
     }
 
     private boolean canTalk(SimulatedMachine one, SimulatedMachine other) {

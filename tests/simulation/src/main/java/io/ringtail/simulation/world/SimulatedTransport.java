@@ -111,7 +111,11 @@ public final class SimulatedTransport implements Transport, Links {
     private boolean send(long memberId, byte[] message, int offset, int size, boolean isUnhurried) {
         Peer peer = peers.get(memberId);
         SimulatedLink link = peer == null ? null : peer.link;
-        return link != null && link.isUp() && link.request(message, offset, size, isUnhurried);
+        if (link == null || !link.isUp() || !link.request(message, offset, size, isUnhurried)) {
+            return false;
+        }
+        network.maybeExhaustHeap(message[offset]);
+        return true;
     }
 
     @Override
