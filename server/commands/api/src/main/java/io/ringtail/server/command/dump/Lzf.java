@@ -1,9 +1,5 @@
 package io.ringtail.server.command.dump;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
-
 /**
  * LZF, the compression of strings in Redis' serialization. Pure.
  *
@@ -20,10 +16,8 @@ final class Lzf {
     private static final int MAX_LITERALS = 32;
     private static final int MAX_DISTANCE = 1 << 13;
     private static final int MAX_MATCH = 264;
-    private static final int HASH_BITS_MAX = 12;
-
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final int MIN_MATCH = 3;
+    private static final int HASH_BITS = 12;
 
     private Lzf() {}
 
@@ -79,36 +73,38 @@ final class Lzf {
      */
     static int compress(byte[] source, int offset, int size, byte[] into) {
         // Clearing a large table would take longer than compressing a short string.
-        int hashBits = Math.clamp(Integer.SIZE - Integer.numberOfLeadingZeros(size), 1, HASH_BITS_MAX);
-        // The low bits of a place are enough, since a match is near and its bytes are compared.
-        char[] places = new char[1 << hashBits];
+        int[] last = new int[Math.clamp(4L * Integer.highestOneBit(size), 1, 1 << HASH_BITS)];
 
         int end = offset + size;
         int out = 0;
         int literals = offset;
         int in = offset;
-        while (in <= end - Integer.BYTES) {
-            int start = (int) INT.get(source, in);
-            int hash = start * 0x9E3779B1 >>> (Integer.SIZE - hashBits);
-            int distance = (char) (in - offset - places[hash]);
-            places[hash] = (char) (in - offset);
-            if (distance == 0 || distance > MAX_DISTANCE || (int) INT.get(source, in - distance) != start) {
+        while (in <= end - MIN_MATCH) {
+            int hash = hash(source, in) & last.length - 1;
+            int from = last[hash] - 1;
+            last[hash] = in + 1;
+            if (from < 0 || in - from > MAX_DISTANCE || !sameStart(source, from, in)) {
                 // Where nothing has matched for long, the steps grow.
                 in += 1 + Math.min((in - literals) / MAX_LITERALS, MAX_LITERALS);
                 continue;
             }
-            int count = matchSize(source, in - distance, in, Math.min(MAX_MATCH, end - in));
+            int longest = Math.min(MAX_MATCH, end - in);
+            int count = MIN_MATCH;
+            while (count < longest && source[from + count] == source[in + count]) {
+                count++;
+            }
             out = putLiterals(source, literals, in, into, out);
             if (out < 0 || out + 3 > into.length) {
                 return 0;
             }
+            int distance = in - from - 1;
             if (count < 9) {
-                into[out++] = (byte) ((count - 2) << 5 | (distance - 1) >>> 8);
+                into[out++] = (byte) ((count - 2) << 5 | distance >>> 8);
             } else {
-                into[out++] = (byte) (7 << 5 | (distance - 1) >>> 8);
+                into[out++] = (byte) (7 << 5 | distance >>> 8);
                 into[out++] = (byte) (count - 9);
             }
-            into[out++] = (byte) (distance - 1);
+            into[out++] = (byte) distance;
             in += count;
             literals = in;
         }
@@ -116,18 +112,13 @@ final class Lzf {
         return Math.max(out, 0);
     }
 
-    private static int matchSize(byte[] source, int earlier, int later, int longest) {
-        int count = 0;
-        for (; count <= longest - Long.BYTES; count += Long.BYTES) {
-            long difference = (long) LONG.get(source, earlier + count) ^ (long) LONG.get(source, later + count);
-            if (difference != 0) {
-                return count + Long.numberOfTrailingZeros(difference) / Byte.SIZE;
-            }
-        }
-        while (count < longest && source[earlier + count] == source[later + count]) {
-            count++;
-        }
-        return count;
+    private static int hash(byte[] source, int at) {
+        int three = (source[at] & 0xFF) << 16 | (source[at + 1] & 0xFF) << 8 | source[at + 2] & 0xFF;
+        return three * 0x9E3779B1 >>> (32 - HASH_BITS);
+    }
+
+    private static boolean sameStart(byte[] source, int a, int b) {
+        return source[a] == source[b] && source[a + 1] == source[b + 1] && source[a + 2] == source[b + 2];
     }
 
     /** Returns where the output now ends, or -1 when there is no room. */

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class LzfTest {
-    /** Random stretches, and copies from near and far. The longest data outgrow the 16 bits of a remembered place. */
+    /** Random stretches, and copies from within the reach of a match and from beyond it. */
     private static byte[] repeating(SplittableRandom random) {
         byte[] data = new byte[random.nextInt(1 << random.nextInt(1, 19))];
         random.nextBytes(data);
