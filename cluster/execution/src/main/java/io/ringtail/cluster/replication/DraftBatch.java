@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  * its loop.
  */
 final class DraftBatch {
-    private static final byte[] NO_BODY = {};
+    private sealed interface Entries {}
+
+    /** The batch takes further entries, into a borrowed writer. */
+    private record Open(MessageWriter writer) implements Entries {}
+
+    private record Sealed(byte[] body) implements Entries {}
 
     final long id;
     final Shards shards;
@@ -39,10 +44,7 @@ final class DraftBatch {
     final List<StampSource> stampSources = new ArrayList<>();
     final TrustedReads reads = new TrustedReads();
 
-    /** Borrowed until the batch is sealed. */
-    private @Nullable MessageWriter writer;
-
-    private byte[] body = NO_BODY;
+    private Entries entries;
     private Payload payload = Payload.RECORDS;
     private WriteKind kind;
     private boolean isPlain = true;
@@ -52,7 +54,7 @@ final class DraftBatch {
 
     DraftBatch(long id, Draft first, MessageWriter writer) {
         this.id = id;
-        this.writer = writer.writeTagged(LogEntry.HOLD, 0, 0);
+        entries = new Open(writer.writeTagged(LogEntry.HOLD, 0, 0));
         shards = first.shards;
         council = first.council;
         level = first.level;
@@ -62,7 +64,7 @@ final class DraftBatch {
 
     boolean takes(Draft entry, boolean keepsKindsApart) {
         // Reads of the keys of a proposal wait until all of it is stored, which takes long for chunks.
-        return writer != null
+        return entries instanceof Open
                 && (!keepsKindsApart || entry.kind == kind)
                 && chunks() == null
                 && entry.earliest == earliest
@@ -72,7 +74,7 @@ final class DraftBatch {
     }
 
     void add(Draft entry, EntryListener listener) {
-        entry.appendTo(Objects.requireNonNull(writer));
+        entry.appendTo(writer());
         oldestHlc = Math.min(oldestHlc, entry.oldestHlc);
         kind = kind.and(entry.kind);
         payload = payload.with(entry.payload);
@@ -90,20 +92,27 @@ final class DraftBatch {
     }
 
     int size() {
-        return Objects.requireNonNull(writer).size();
+        return writer().size();
+    }
+
+    private MessageWriter writer() {
+        return switch (entries) {
+            case Open(MessageWriter writer) -> writer;
+            case Sealed _ -> throw new IllegalStateException("the batch of proposal " + id + " is sealed");
+        };
     }
 
     /** Takes no further entries, and gives its writer back, so that the next batch of this turn need not grow one. */
     void seal(Consumer<MessageWriter> lender) {
-        if (writer instanceof MessageWriter borrowed) {
-            body = borrowed.toByteArray();
-            writer = null;
+        if (entries instanceof Open(MessageWriter borrowed)) {
+            entries = new Sealed(borrowed.toByteArray());
             lender.accept(borrowed);
         }
     }
 
     byte[] toBody(long nowHlc, Consumer<MessageWriter> lender) {
         seal(lender);
+        byte[] body = ((Sealed) entries).body();
         ByteBuffer.wrap(body)
                 .put(hasChanges() ? LogEntry.HOLD : LogEntry.CHECK)
                 .putLong(LogEntry.OLDEST_OFFSET, oldestHlc)

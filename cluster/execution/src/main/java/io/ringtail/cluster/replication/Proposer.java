@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposer {
 
-    /**
-     * Bytes at which a proposal takes no further entries. A full one fits the buffers that writers and connections keep,
-     * and stays in the processor's cache from one copy to the next.
-     */
+    /** At this size a proposal takes no further entries, so it fits the buffers that writers and connections keep. */
     private static final int PROPOSAL_BYTES = 128 << 10;
 
     private static final int SPARE_COUNT_MAX = 4;

@@ -99,7 +99,8 @@ final class FrameReader {
         long whole = size < KEPT_CAPACITY ? Long.MAX_VALUE : (long) Frames.HEADER_SIZE + size + SharedReceiveBuffer.SIZE;
         long wanted = needed > KEPT_CAPACITY && whole != Long.MAX_VALUE ? whole : Math.min(2L * bytes.length, whole);
         // Doubling must not make an array too large to be kept for frames that are not.
-        return (int) Math.min(Math.max(needed, wanted), needed <= KEPT_CAPACITY ? KEPT_CAPACITY : Integer.MAX_VALUE - 16);
+        int capacityMax = needed <= KEPT_CAPACITY ? KEPT_CAPACITY : Integer.MAX_VALUE - 16;
+        return (int) Math.min(Math.max(needed, wanted), capacityMax);
     }
 
     /** Puts what is kept into another array, whose size the memory has been told. */
