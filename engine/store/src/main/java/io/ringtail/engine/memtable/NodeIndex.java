@@ -3,7 +3,6 @@ package io.ringtail.engine.memtable;
 import io.ringtail.engine.io.Region;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where a memtable's nodes are found by name, and how they are kept in order: a table of slots in ring order, of which
@@ -71,12 +70,14 @@ final class NodeIndex {
 
     private final Region region;
     private final int tableBits;
+    private final FilledLines filledLines;
     private final AtomicLong used = new AtomicLong();
 
     /** An index with a table of {@code 1 << bits} slots at the region's beginning. */
     NodeIndex(Region region, int bits) {
         this.region = region;
         this.tableBits = Long.SIZE - bits;
+        this.filledLines = new FilledLines(1 << bits);
         int size = 4 << bits;
         byte[] zeros = new byte[Math.min(size, 1 << 16)];
         for (long at = 0; at < size; at += zeros.length) {
@@ -89,6 +90,13 @@ final class NodeIndex {
     /** The slot of the table that leads to a token. */
     long tableSlot(long token) {
         return token >>> tableBits << 2;
+    }
+
+    /** Comes before a node is published at a link, which may be a slot of the table. */
+    void willFill(long link) {
+        if (link <= tableSlot(-1)) {
+            filledLines.mark((int) (link >>> 2));
+        }
     }
 
     /** Bits of the token that choose among what is below a slot of the table. */
@@ -274,10 +282,7 @@ final class NodeIndex {
      * those that come meanwhile. Confined to one thread.
      */
     final class Walk {
-        private static final int WARM_SLOTS = 64;
-
-        /** A walk is long when it has warmed slots so often. */
-        private static final int SHORT_WARMINGS = 4;
+        private final WalkPrefetch prefetch = new WalkPrefetch(region, NodeIndex.this, filledLines);
 
         /** 0 in the table. */
         private long nest;
@@ -287,17 +292,8 @@ final class NodeIndex {
 
         private int bits;
         private int next;
-        private long warmTo;
         /** No slot of the table behind that of this token is searched. */
         private long lastToken = -1;
-
-        /** Nodes that are being brought closer; made when the walk turns out to be long. */
-        private int @Nullable [] ahead;
-
-        private int warmings;
-
-        @SuppressWarnings("UnusedVariable") // written so that reads are not optimized away
-        private long touched;
 
         /**
          * Begins with the slot of the table that a token leads to, or with that of a nest; nodes before the place may
@@ -323,7 +319,7 @@ final class NodeIndex {
 
         private void begin(long inNest) {
             nest = inNest;
-            warmTo = 0;
+            prefetch.restart();
         }
 
         private int behindInChain(int head, long place, byte[] bytes, int offset, int size) {
@@ -368,25 +364,28 @@ final class NodeIndex {
             }
         }
 
-        /**
-         * The first slot of the table that leads to anything, from one on; how many there are when none does. In a
-         * memtable with few entries nearly all are empty.
-         */
+        /** The first slot of the table that leads to anything, from one on; how many there are when none does. */
         private long firstFilled(long slot) {
-            long end = (lastToken >>> tableBits) + 1;
+            int end = endSlot();
             // One for all the reads that follow: what was there when the walk began is seen.
             VarHandle.acquireFence();
-            long at = slot;
-            while (at < end) {
-                if ((at & 1) == 0 && region.getLong(at << 2) == 0) {
-                    at += 2;
-                } else if (region.getInt(at << 2) == 0) {
-                    at++;
-                } else {
-                    return at;
+            for (int at = (int) slot; at < end; at = filledLines.next(at, end)) {
+                for (int lineEnd = Math.min(FilledLines.endOfLine(at), end); at < lineEnd; ) {
+                    if ((at & 1) == 0 && region.getLong((long) at << 2) == 0) {
+                        at += 2;
+                    } else if (region.getInt((long) at << 2) == 0) {
+                        at++;
+                    } else {
+                        return at;
+                    }
                 }
             }
             return slots();
+        }
+
+        /** The slot behind the last one that is searched. */
+        private int endSlot() {
+            return (int) (lastToken >>> tableBits) + 1;
         }
 
         private long slots() {
@@ -402,7 +401,7 @@ final class NodeIndex {
         private int enter(long place) {
             position = place;
             if (nest == 0) {
-                warmTable(place >>> tableBits);
+                prefetch.atSlot((int) (place >>> tableBits), endSlot());
             }
             bits = nest == 0 ? tableBits : NEST_BITS;
             int head = region.getIntAcquire(nest == 0 ? tableSlot(place) : nest + RECORD);
@@ -413,7 +412,7 @@ final class NodeIndex {
                 bits = Math.max(bits - BRANCH_BITS, 0);
                 long at = branchSlot(head, position, bits);
                 if (at == branch) {
-                    warm(at, 1 << BRANCH_BITS);
+                    prefetch.atBranch(at);
                 }
                 // The places of deltas are times, so their branches are deep and nearly empty.
                 for (head = region.getIntAcquire(at); head == 0 && at < lastSlot; head = region.getIntAcquire(at)) {
@@ -422,61 +421,6 @@ final class NodeIndex {
                 }
             }
             return head;
-        }
-
-        /**
-         * Reads the first nodes of the slots ahead, all at a time, so that their cache misses overlap; see
-         * {@link Memtable#prefetch}.
-         */
-        private void warmTable(long index) {
-            long slots = slots();
-            if (index + WARM_SLOTS / 2 >= warmTo && warmTo < slots) {
-                long from = Math.max(warmTo, index);
-                long to = Math.min(from + WARM_SLOTS, slots);
-                warm(from << 2, (int) (to - from));
-                warmTo = to;
-            }
-        }
-
-        /** Reads whole chains side by side, with what is behind each node. */
-        private void warmChains(long from, int count) {
-            int[] nodes = ahead == null ? new int[WARM_SLOTS] : ahead;
-            ahead = nodes;
-            for (int i = 0; i < count; i++) {
-                nodes[i] = region.getIntAcquire(from + 4L * i);
-            }
-            long sum = 0;
-            int open = count;
-            for (int round = 0; round < CHAIN_LIMIT; round++) {
-                int left = 0;
-                for (int i = 0; i < open; i++) {
-                    nodes[left] = nodes[i];
-                    left += nodes[i] > 0 ? 1 : 0;
-                }
-                open = left;
-                for (int i = 0; i < open; i++) {
-                    long node = bytes(nodes[i]);
-                    nodes[i] = region.getIntAcquire(node + NEXT);
-                    sum += touchBehind(node);
-                }
-            }
-            touched += sum;
-        }
-
-        private void warm(long from, int count) {
-            if (warmings == SHORT_WARMINGS) {
-                warmChains(from, count);
-                return;
-            }
-            warmings++;
-            long sum = 0;
-            for (int i = 0; i < count; i++) {
-                int head = region.getInt(from + 4L * i);
-                if (head > 0) {
-                    sum += region.getInt(bytes(head) + RECORD);
-                }
-            }
-            touched += sum;
         }
     }
 }

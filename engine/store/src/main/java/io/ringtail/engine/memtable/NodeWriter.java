@@ -165,6 +165,7 @@ final class NodeWriter {
 
     /** Publishes the node that was made last. */
     void link(long node) {
+        index.willFill(predecessors[0]);
         for (int level = 0; level < heightToMake; level++) {
             region.putInt(linkAt(node, level), region.getInt(predecessors[level]));
         }
