@@ -121,11 +121,11 @@ final class Cell {
         return figure(database, 3);
     }
 
-    /** Adds its counts to arrays by database. */
-    void addTo(long[] keys, long[] expiring) {
+    /** Adds a multiple of its counts to arrays by database. */
+    void addTo(long[] keys, long[] expiring, int factor) {
         for (int at = 0; at < figures.length; at += FIGURES) {
-            keys[(int) figures[at]] += figures[at + 1];
-            expiring[(int) figures[at]] += figures[at + 2];
+            keys[(int) figures[at]] += factor * figures[at + 1];
+            expiring[(int) figures[at]] += factor * figures[at + 2];
         }
     }
 }

@@ -10,6 +10,7 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.Witnesses;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -82,15 +83,22 @@ public final class KeyspaceCensus {
         if (!exact && known != null && startNanos - known.takenNanos < STALE_FACTOR * known.tookNanos) {
             return known;
         }
-        long[] keys = new long[Key.MAX_DATABASES];
-        long[] expiring = new long[Key.MAX_DATABASES];
         for (int slot = 0; slot < HashSlot.COUNT; ) {
-            slot = countSome(slot, HashSlot.COUNT, sum -> sum.addTo(keys, expiring));
+            slot = countSome(slot, HashSlot.COUNT, _ -> {});
         }
-        long endNanos = System.nanoTime();
-        Census taken = new Census(keys, expiring, endNanos, endNanos - startNanos);
-        last = taken;
-        return taken;
+        lock.lock();
+        try {
+            SlotCells all = Objects.requireNonNull(cells);
+            if (Witnesses.ARE_ON) {
+                ScanWitness.checkKeyTotals(all);
+            }
+            long endNanos = System.nanoTime();
+            Census taken = new Census(all.copyKeyTotals(), all.copyExpiringTotals(), endNanos, endNanos - startNanos);
+            last = taken;
+            return taken;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The live keys of a database in the slots {@code [firstSlot, endSlot)}. */

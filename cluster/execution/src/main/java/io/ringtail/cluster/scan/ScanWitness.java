@@ -81,6 +81,17 @@ public final class ScanWitness {
         return plain.isUndisturbed(key.slot()) ? names : null;
     }
 
+    static void checkKeyTotals(SlotCells cells) {
+        long[] keys = new long[Key.MAX_DATABASES];
+        long[] expiring = new long[Key.MAX_DATABASES];
+        for (int slot = 0; slot < HashSlot.COUNT; slot++) {
+            cells.sumOf(slot).addTo(keys, expiring, 1);
+        }
+        Shortcut.KEY_COUNT.check(
+                Arrays.equals(keys, cells.copyKeyTotals()) && Arrays.equals(expiring, cells.copyExpiringTotals()),
+                () -> "the totals of the databases are not the sums of the slots");
+    }
+
     /** @param plain made before the slots {@code [firstSlot, endSlot)} were refreshed */
     static void checkKeyCounts(PlainReads plain, SlotCells cells, int firstSlot, int endSlot, SlotCells.Scan scan) {
         long[] counts = new long[endSlot - firstSlot];

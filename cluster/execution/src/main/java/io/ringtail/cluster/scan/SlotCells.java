@@ -5,6 +5,7 @@ import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.RecordCursor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -53,6 +54,13 @@ public final class SlotCells {
     /** Of the cells of each slot. */
     private final Cell[] sums = new Cell[HashSlot.COUNT];
 
+    /** When the first cell of each slot has to be scanned again. So a count visits no cell of an unchanged slot. */
+    private final long[] dueMillis = new long[HashSlot.COUNT];
+
+    // Of the sums of all slots, by database.
+    private final long[] keyTotals = new long[Key.MAX_DATABASES];
+    private final long[] expiringTotals = new long[Key.MAX_DATABASES];
+
     /** The changes of the store up to these counts have invalidated their cells. */
     private SlotChanges.Counts seenChanges;
 
@@ -72,11 +80,22 @@ public final class SlotCells {
             sums[slot].invalidate();
             cells[slot] = new Cell[] {sums[slot]};
         }
+        Arrays.fill(dueMillis, Long.MIN_VALUE);
     }
 
     /** As of the slot's last refresh. */
     Cell sumOf(int slot) {
         return sums[slot];
+    }
+
+    /** The live keys of each database, as of each slot's last refresh. */
+    long[] copyKeyTotals() {
+        return keyTotals.clone();
+    }
+
+    /** Those of them that expire. */
+    long[] copyExpiringTotals() {
+        return expiringTotals.clone();
     }
 
     long keysScanned() {
@@ -106,6 +125,10 @@ public final class SlotCells {
         long before = keysScanned;
         int slot = first;
         while (slot < end && keysScanned - before < keysMax) {
+            if (dueMillis[slot] > nowMillis) {
+                slot++;
+                continue;
+            }
             int stretchEnd = slot;
             while (stretchEnd < end && stretchEnd - slot < STRETCH_MAX && areAllDue(stretchEnd, nowMillis)) {
                 stretchEnd++;
@@ -131,7 +154,7 @@ public final class SlotCells {
         if (!changes.forEachToken(seenChanges, count, this::invalidate)) {
             for (int slot = 0; slot < HashSlot.COUNT; slot++) {
                 if (changes.isChangedSince(seenChanges.at(slot), slot)) {
-                    sums[slot].invalidate();
+                    dueMillis[slot] = Long.MIN_VALUE;
                     List.of(cells[slot]).forEach(Cell::invalidate);
                 }
             }
@@ -152,13 +175,10 @@ public final class SlotCells {
             }
         }
         all[low].invalidate();
-        sums[slot].invalidate();
+        dueMillis[slot] = Long.MIN_VALUE;
     }
 
     private boolean areAllDue(int slot, long nowMillis) {
-        if (sums[slot].endMillis > nowMillis) {
-            return false;
-        }
         for (Cell cell : cells[slot]) {
             if (cell.endMillis > nowMillis) {
                 return false;
@@ -168,9 +188,6 @@ public final class SlotCells {
     }
 
     private void rescanDue(int slot, long nowMillis, Scan scan) {
-        if (sums[slot].endMillis > nowMillis) {
-            return;
-        }
         Cell[] old = cells[slot];
         List<Cell> made = new ArrayList<>();
         for (int from = 0; from < old.length; ) {
@@ -227,7 +244,10 @@ public final class SlotCells {
             made.forEach(sum::add);
         }
         cells[slot] = made.toArray(Cell[]::new);
+        sums[slot].addTo(keyTotals, expiringTotals, -1);
+        sum.addTo(keyTotals, expiringTotals, 1);
         sums[slot] = sum;
+        dueMillis[slot] = sum.endMillis;
         slotsScanned++;
     }
 }
