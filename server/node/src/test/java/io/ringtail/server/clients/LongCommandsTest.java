@@ -1,5 +1,6 @@
 package io.ringtail.server.clients;
 
+import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -305,6 +306,25 @@ final class LongCommandsTest {
             assertThat(client.sort("numbers", new SortingParams().limit(7000, 1), "numbers"))
                     .isZero();
             assertThat(client.exists("numbers")).isFalse();
+        }
+
+        @Test
+        void storedTextsOfAnyLengthAreInTheOrderOfTheirBytes() {
+            String letters = "\0a\u00e9";
+            List<String> texts = IntStream.range(0, COUNT)
+                    .mapToObj(i -> Integer.toString(i * 7919 % COUNT, letters.length())
+                            .substring(1)
+                            .chars()
+                            .mapToObj(digit -> String.valueOf(letters.charAt(digit - '0')))
+                            .collect(joining()))
+                    .toList();
+            client.rpush("texts", texts.toArray(String[]::new));
+
+            client.sort("texts", new SortingParams().alpha().desc(), "texts");
+
+            assertSame(
+                    client.lrange("texts", 0, -1),
+                    texts.stream().sorted().toList().reversed());
         }
 
         @Test

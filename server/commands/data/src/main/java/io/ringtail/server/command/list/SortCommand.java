@@ -137,7 +137,7 @@ final class SortCommand {
         OpenList stored = call.otherTrees().list();
         try (ExternalSort sort = new ExternalSort(call.data().bulk().newSorter(sorts && descends))) {
             long[] place = {0};
-            forEachElement(element -> sort.add(element, sorts ? numberOf(element) : place[0]++));
+            forEachElement(element -> sort.add(element, sorts ? prefixOf(element) : place[0]++));
             boolean ignored = call.open(stored, destination, REPLACE);
             OpenList.Loader loader = stored.load();
             sort.drainTo(loader, sorts ? skipped : 0, sorts ? most : -1);
@@ -248,6 +248,10 @@ final class SortCommand {
         return kept.subList(0, count);
     }
 
+    private long prefixOf(byte[] element) {
+        return byText ? PrefixSort.prefixOf(element) : PrefixSort.prefixOf(numberOf(element));
+    }
+
     private long prefixOf(Weighed each) {
         byte[] text = each.text == null ? NOTHING : each.text;
         long prefix = byText ? PrefixSort.prefixOf(text) : PrefixSort.prefixOf(each.number);
@@ -269,9 +273,9 @@ final class SortCommand {
             this.sorter = sorter;
         }
 
-        /** Elements are sorted by their numbers, and then by their bytes. */
-        void add(byte[] element, double number) {
-            sorter.add(key.clear().addLong(PrefixSort.prefixOf(number)).add(element), NO_VALUE);
+        /** Elements are sorted by their unsigned prefixes, and then by their bytes. */
+        void add(byte[] element, long prefix) {
+            sorter.add(key.clear().addLong(prefix).add(element), NO_VALUE);
             count++;
         }
 
