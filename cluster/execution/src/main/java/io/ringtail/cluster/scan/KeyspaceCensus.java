@@ -10,10 +10,10 @@ import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.Witnesses;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -83,22 +83,20 @@ public final class KeyspaceCensus {
         if (!exact && known != null && startNanos - known.takenNanos < STALE_FACTOR * known.tookNanos) {
             return known;
         }
+        long[] keys = new long[Key.MAX_DATABASES];
+        long[] expiring = new long[Key.MAX_DATABASES];
         for (int slot = 0; slot < HashSlot.COUNT; ) {
-            slot = countSome(slot, HashSlot.COUNT, _ -> {});
+            slot = refreshSome(slot, HashSlot.COUNT, (all, _) -> {
+                all.copyTotals(keys, expiring);
+                if (Witnesses.ARE_ON) {
+                    ScanWitness.checkKeyTotals(all, keys, expiring);
+                }
+            });
         }
-        lock.lock();
-        try {
-            SlotCells all = Objects.requireNonNull(cells);
-            if (Witnesses.ARE_ON) {
-                ScanWitness.checkKeyTotals(all);
-            }
-            long endNanos = System.nanoTime();
-            Census taken = new Census(all.copyKeyTotals(), all.copyExpiringTotals(), endNanos, endNanos - startNanos);
-            last = taken;
-            return taken;
-        } finally {
-            lock.unlock();
-        }
+        long endNanos = System.nanoTime();
+        Census taken = new Census(keys, expiring, endNanos, endNanos - startNanos);
+        last = taken;
+        return taken;
     }
 
     /** The live keys of a database in the slots {@code [firstSlot, endSlot)}. */
@@ -121,6 +119,19 @@ public final class KeyspaceCensus {
 
     /** Tells of one slot after the other, at least of the first. Returns the slot that comes next. */
     private int countSome(int firstSlot, int endSlot, Consumer<Cell> taker) {
+        return refreshSome(firstSlot, endSlot, (all, reached) -> {
+            for (int slot = firstSlot; slot < reached; slot++) {
+                taker.accept(all.sumOf(slot));
+            }
+        });
+    }
+
+    /**
+     * Refreshes one slot after the other, at least the first. Returns the slot that comes next.
+     *
+     * @param reader gets the cells and that slot, under the lock
+     */
+    private int refreshSome(int firstSlot, int endSlot, ObjIntConsumer<SlotCells> reader) {
         if (cells == null) {
             store.changes().keepTokens();
         }
@@ -135,9 +146,7 @@ public final class KeyspaceCensus {
             if (plain != null && reached > firstSlot) {
                 ScanWitness.checkKeyCounts(plain, all, firstSlot, reached, scan(session, nowMillis));
             }
-            for (int slot = firstSlot; slot < reached; slot++) {
-                taker.accept(all.sumOf(slot));
-            }
+            reader.accept(all, reached);
             return reached;
         } finally {
             lock.unlock();

@@ -81,14 +81,14 @@ public final class ScanWitness {
         return plain.isUndisturbed(key.slot()) ? names : null;
     }
 
-    static void checkKeyTotals(SlotCells cells) {
+    static void checkKeyTotals(SlotCells cells, long[] keyTotals, long[] expiringTotals) {
         long[] keys = new long[Key.MAX_DATABASES];
         long[] expiring = new long[Key.MAX_DATABASES];
         for (int slot = 0; slot < HashSlot.COUNT; slot++) {
             cells.sumOf(slot).addTo(keys, expiring, 1);
         }
         Shortcut.KEY_COUNT.check(
-                Arrays.equals(keys, cells.copyKeyTotals()) && Arrays.equals(expiring, cells.copyExpiringTotals()),
+                Arrays.equals(keys, keyTotals) && Arrays.equals(expiring, expiringTotals),
                 () -> "the totals of the databases are not the sums of the slots");
     }
 

@@ -88,14 +88,10 @@ public final class SlotCells {
         return sums[slot];
     }
 
-    /** The live keys of each database, as of each slot's last refresh. */
-    long[] copyKeyTotals() {
-        return keyTotals.clone();
-    }
-
-    /** Those of them that expire. */
-    long[] copyExpiringTotals() {
-        return expiringTotals.clone();
+    /** Fills arrays by database with the live keys, and with those that expire, as of each slot's last refresh. */
+    void copyTotals(long[] keys, long[] expiring) {
+        System.arraycopy(keyTotals, 0, keys, 0, keyTotals.length);
+        System.arraycopy(expiringTotals, 0, expiring, 0, expiringTotals.length);
     }
 
     long keysScanned() {
