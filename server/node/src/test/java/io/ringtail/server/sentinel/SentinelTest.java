@@ -60,8 +60,10 @@ class SentinelTest {
                 "mymaster other",
                 "metrics-port",
                 "auto");
+    }
+
+    private void endStart() {
         for (int node = 0; node < 3; node++) {
-            assertThat(probe(node, "/readyz")).startsWith("503");
             cluster.server(node).services().ready().set(true);
         }
         await().atMost(Patience.LIMIT)
@@ -124,6 +126,11 @@ class SentinelTest {
     @SuppressWarnings("deprecation") // most applications use this pool
     void jedisAndLettuceFollowWhenTheirNodeStepsBackAndWhenItStops() throws Exception {
         start("30000");
+        // With a short timeout, a node may take a slow member for lost, and end its start by itself.
+        for (int node = 0; node < 3; node++) {
+            assertThat(probe(node, "/readyz")).startsWith("503");
+        }
+        endStart();
         Set<HostAndPort> sentinels = IntStream.range(0, 3)
                 .mapToObj(node -> new HostAndPort("127.0.0.1", sentinelPort(node)))
                 .collect(Collectors.toSet());
@@ -219,6 +226,7 @@ class SentinelTest {
     @Test
     void nodeThatIsCutOffSendsItsClientsAwayAndIsNotReady() throws IOException {
         start("500");
+        endStart();
         int cut = named(0);
         int other = (cut + 1) % 3;
         try (WireClient waiting = new WireClient("127.0.0.1", cluster.port(cut));
