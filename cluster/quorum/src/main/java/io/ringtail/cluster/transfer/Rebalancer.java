@@ -110,6 +110,10 @@ public final class Rebalancer {
     private boolean stopped;
     private boolean proposing;
     private @Nullable TransitionGoal goal;
+
+    /** The last goal that was found to need no move. To find that out, all partitions are looked at. */
+    private @Nullable TransitionGoal reached;
+
     private boolean aiming;
     private long epoch;
     private volatile long epochBeganNanos;
@@ -278,8 +282,12 @@ public final class Rebalancer {
         if (now - epochBeganNanos < TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS)) {
             return;
         }
-        List<Transition.Move> moves =
-                Steps.urgentFirst(ring, Steps.next(to, cluster.liveness()::isDown, cluster::isUnderstood));
+        if (to != reached && to.moves().isEmpty()) {
+            reached = to;
+        }
+        List<Transition.Move> moves = to == reached
+                ? List.of()
+                : Steps.urgentFirst(ring, Steps.next(to, cluster.liveness()::isDown, cluster::isUnderstood));
         if (!moves.isEmpty()) {
             if (areAllClean(topology)) {
                 propose(topology, to.begun(moves));
@@ -289,7 +297,7 @@ public final class Rebalancer {
         Topology without = withoutThoseGone(topology);
         if (without != null) {
             propose(topology, without);
-        } else if (to.moves().isEmpty() && Recount.canBegin(topology) && areAllClean(topology)) {
+        } else if (to == reached && Recount.canBegin(topology) && areAllClean(topology)) {
             propose(topology, Recount.advanced(topology));
         }
     }

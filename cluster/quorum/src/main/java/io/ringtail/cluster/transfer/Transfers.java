@@ -66,6 +66,14 @@ public final class Transfers {
         }
     }
 
+    private enum Phase {
+        NEW,
+        /** Nothing is to be handed over, so no timer wakes the loop. */
+        IDLE,
+        TICKING,
+        STOPPED
+    }
+
     /** The turn of what this node passes on as a gateway. */
     private static final int GATEWAY_TURN = -1;
 
@@ -114,7 +122,7 @@ public final class Transfers {
     private volatile Ring ring;
 
     private Supplier<Amnesia> amnesia = () -> Amnesia.NONE;
-    private boolean stopped;
+    private Phase phase = Phase.NEW;
     private final TokenBucket rate;
     private final TokenBucket farRate;
     private long complainedNanos;
@@ -156,7 +164,9 @@ public final class Transfers {
 
         @Override
         public boolean mayCarry(Handover asking) {
-            return !stopped && rate.isOpen(loop.nanoTime()) && (!isFar(asking) || farRate.isOpen(loop.nanoTime()));
+            return phase != Phase.STOPPED
+                    && rate.isOpen(loop.nanoTime())
+                    && (!isFar(asking) || farRate.isOpen(loop.nanoTime()));
         }
 
         @Override
@@ -225,15 +235,27 @@ public final class Transfers {
         isAwaited = errand -> others.isAwaited(errand, ring.epoch());
     }
 
-    /** Begins to look for something to do, now and then every tick. Called once. */
-    /** @param forgotten what this node must not hand over yet, because it would count as all that it has accepted */
+    /**
+     * Lets hand-overs begin. Called once.
+     *
+     * @param forgotten what this node must not hand over yet, because it would count as all that it has accepted
+     */
     public void start(Supplier<Amnesia> forgotten) {
         amnesia = forgotten;
-        loop.scheduleTick(this::tick, TICK_MILLIS);
+        phase = phase == Phase.NEW ? Phase.IDLE : phase;
+        maybeBeginTicks();
+    }
+
+    private void maybeBeginTicks() {
+        if (phase == Phase.IDLE && !handovers.isEmpty()) {
+            phase = Phase.TICKING;
+            rateNanos = loop.nanoTime();
+            loop.scheduleTick(this::tick, TICK_MILLIS);
+        }
     }
 
     public void stop() {
-        stopped = true;
+        phase = Phase.STOPPED;
         handovers.values().forEach(Handover::cancel);
     }
 
@@ -267,6 +289,7 @@ public final class Transfers {
             }
         });
         tell();
+        maybeBeginTicks();
     }
 
     private void leave(Job job, Handover left) {
@@ -335,10 +358,15 @@ public final class Transfers {
     }
 
     private void tick() {
-        if (stopped) {
+        if (phase == Phase.STOPPED) {
             return;
         }
-        loop.scheduleTick(this::tick, TICK_MILLIS);
+        // The rate that is told has to fall to zero first.
+        if (handovers.isEmpty() && measuredRate == 0 && rateBytes == bytes) {
+            phase = Phase.IDLE;
+        } else {
+            loop.scheduleTick(this::tick, TICK_MILLIS);
+        }
         List<Handover> released = following.entrySet().stream()
                 .filter(each -> each.getValue().stream().noneMatch(isAwaited))
                 .map(Map.Entry::getKey)

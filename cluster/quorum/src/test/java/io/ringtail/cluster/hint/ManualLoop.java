@@ -43,6 +43,10 @@ public final class ManualLoop implements Loop {
         return true;
     }
 
+    public boolean hasTimers() {
+        return !timers.isEmpty();
+    }
+
     long millis() {
         return nanos / 1_000_000;
     }

@@ -164,6 +164,23 @@ class TransfersTest {
     }
 
     @Test
+    void noTimerRunsBetweenTwoMoves() {
+        int ignored = put("k");
+        assertThat(loop.hasTimers()).isFalse();
+        for (long target : new long[] {2, 3}) {
+            transfers.ringChanged(Ring.of(givingAll(of(3, 1), target)));
+            loop.pass(1_000);
+            assertThat(progress().done()).isEqualTo(PARTITIONS);
+
+            transfers.ringChanged(Ring.of(of(3, 1)));
+            loop.pass(3_000);
+            assertThat(transfers.progress().bytesPerSecond()).isZero();
+            assertThat(transfers.headway()).isEqualTo(Forecast.Headway.NONE);
+            assertThat(loop.hasTimers()).isFalse();
+        }
+    }
+
+    @Test
     void whoHandsOverRestsThreeTimesAsLongAsEachSmallPageTook() {
         for (int i = 0; i < 300; i++) {
             int ignored = put("k" + i);

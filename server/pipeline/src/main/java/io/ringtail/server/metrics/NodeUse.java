@@ -1,8 +1,9 @@
 package io.ringtail.server.metrics;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.FileStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -11,6 +12,8 @@ import java.nio.file.Path;
  * block for a moment.
  */
 public final class NodeUse {
+    private static final String RESIDENT_LINE = "\nRssAnon:";
+
     private NodeUse() {}
 
     /**
@@ -30,10 +33,13 @@ public final class NodeUse {
     public static long residentBytes() {
         try {
             // In KiB: pages are not of 4 KiB on every machine.
-            return Files.readAllLines(Path.of("/proc/self/status")).stream()
-                    .filter(line -> line.startsWith("RssAnon:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-                    .sum();
+            String status = Files.readString(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1);
+            int line = status.indexOf(RESIDENT_LINE);
+            if (line < 0) {
+                return 0;
+            }
+            String kibibytes = status.substring(line + RESIDENT_LINE.length(), status.indexOf("kB", line));
+            return Long.parseLong(kibibytes.strip()) << 10;
         } catch (IOException | RuntimeException e) {
             return 0;
         }
@@ -63,12 +69,9 @@ public final class NodeUse {
      */
     public record Disk(long freeBytes, long totalBytes) {
         public static Disk of(Path directory) {
-            try {
-                FileStore disk = Files.getFileStore(directory);
-                return new Disk(Math.max(0, disk.getUsableSpace()), Math.max(0, disk.getTotalSpace()));
-            } catch (IOException e) {
-                return new Disk(0, 0);
-            }
+            // A FileStore would read the table of all mounts each time.
+            File file = directory.toFile();
+            return new Disk(Math.max(0, file.getUsableSpace()), Math.max(0, file.getTotalSpace()));
         }
     }
 }
