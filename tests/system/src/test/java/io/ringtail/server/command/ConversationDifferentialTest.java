@@ -105,7 +105,7 @@ class ConversationDifferentialTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        redis = RealRedis.start(directory);
+        redis = RealRedis.startVersion7(directory);
         cluster = LocalCluster.start(directory.resolve("nodes"), 1);
         socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port(0));
         in = new BufferedInputStream(socket.getInputStream());

@@ -3,12 +3,14 @@ package io.ringtail.server.command;
 import io.ringtail.server.local.FreePorts;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -16,6 +18,9 @@ import org.junit.jupiter.api.Assumptions;
  * its {@link #close}. Confined to its thread.
  */
 public final class RealRedis implements AutoCloseable {
+    private static final String SERVER = "redis-server";
+    private static final Pattern VERSION_7 = Pattern.compile("[ =]7\\.\\d+\\.\\d+");
+
     private final Process process;
     private final RespSocket socket;
 
@@ -26,9 +31,21 @@ public final class RealRedis implements AutoCloseable {
 
     /** The test is skipped where there is none on PATH. */
     public static RealRedis start(Path directory) throws IOException, InterruptedException {
-        Path program = program(directory);
-        Assumptions.assumeTrue(program != null, "no redis-server on PATH");
-        return start(directory, program);
+        List<Path> programs = programsOnPath();
+        Assumptions.assumeFalse(programs.isEmpty(), "no redis-server on PATH");
+        return start(directory, asServer(programs.getFirst(), directory));
+    }
+
+    /** For tests that compare what Redis 8 has changed, such as the texts of some errors. Skipped without Redis 7. */
+    public static RealRedis startVersion7(Path directory) throws IOException, InterruptedException {
+        for (Path program : programsOnPath()) {
+            Process asked = new ProcessBuilder(program.toString(), "--version").start();
+            String version = new String(asked.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            if (asked.waitFor() == 0 && VERSION_7.matcher(version).find()) {
+                return start(directory, asServer(program, directory));
+            }
+        }
+        return Assumptions.abort("no Redis 7 on PATH");
     }
 
     public static RealRedis start(Path directory, Path program) throws IOException, InterruptedException {
@@ -57,22 +74,17 @@ public final class RealRedis implements AutoCloseable {
         }
     }
 
-    /**
-     * Redis is one program that goes by its name; where only its tools are installed the server is there as
-     * {@code redis-check-rdb}. Null where there is neither.
-     */
-    private static @Nullable Path program(Path directory) throws IOException {
-        Path server = onPath("redis-server");
-        Path tool = onPath("redis-check-rdb");
-        return server != null || tool == null ? server : Files.createSymbolicLink(directory.resolve("redis-server"), tool);
+    /** Redis is one program that goes by its name. Where only its tools are installed, one of those is the server. */
+    private static List<Path> programsOnPath() {
+        String[] directories = String.valueOf(System.getenv("PATH")).split(File.pathSeparator, -1);
+        return Stream.of(SERVER, "redis-check-rdb")
+                .flatMap(name -> Arrays.stream(directories).map(each -> Path.of(each, name)))
+                .filter(Files::isExecutable)
+                .toList();
     }
 
-    private static @Nullable Path onPath(String name) {
-        return Arrays.stream(String.valueOf(System.getenv("PATH")).split(File.pathSeparator))
-                .map(each -> Path.of(each, name))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElse(null);
+    private static Path asServer(Path program, Path directory) throws IOException {
+        return program.endsWith(SERVER) ? program : Files.createSymbolicLink(directory.resolve(SERVER), program);
     }
 
     /** Its answer, as {@link RespText} has it. */

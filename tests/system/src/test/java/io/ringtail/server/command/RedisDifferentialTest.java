@@ -42,7 +42,7 @@ class RedisDifferentialTest {
 
     @BeforeEach
     void startRedis() throws IOException, InterruptedException {
-        redis = RealRedis.start(directory);
+        redis = RealRedis.startVersion7(directory);
     }
 
     @AfterEach

@@ -55,6 +55,8 @@ final class StartingAgainTest {
         cluster.terminate(0);
         cluster.pause(1);
         cluster.pause(2);
+        // The other cases pause these two in the midst of handshakes.
+        int[] earlierLines = {0, cluster.server(1).output().size(), cluster.server(2).output().size()};
         cluster.relaunch(0);
         awaitSaid(cluster.server(0), WAITS);
         assertThatThrownBy(() -> cluster.connect(0)).isInstanceOf(ConnectException.class);
@@ -71,7 +73,10 @@ final class StartingAgainTest {
             assertThat(one.text("INFO", "stats")).contains("keyspace_misses:0\r\n");
             assertThat(one.text("INFO", "keyspace")).doesNotContain("db255");
         }
-        assertThat(cluster.said()).doesNotContain("closing the connection");
+        for (int node = 0; node < earlierLines.length; node++) {
+            assertThat(cluster.server(node).output().stream().skip(earlierLines[node]))
+                    .noneMatch(line -> line.contains("closing the connection"));
+        }
     }
 
     @Test
