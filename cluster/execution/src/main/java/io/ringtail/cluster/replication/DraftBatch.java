@@ -104,15 +104,23 @@ final class DraftBatch {
 
     /** Takes no further entries, and gives its writer back, so that the next batch of this turn need not grow one. */
     void seal(Consumer<MessageWriter> lender) {
-        if (entries instanceof Open(MessageWriter borrowed)) {
-            entries = new Sealed(borrowed.toByteArray());
-            lender.accept(borrowed);
-        }
+        byte[] ignored = sealedBody(lender);
+    }
+
+    private byte[] sealedBody(Consumer<MessageWriter> lender) {
+        return switch (entries) {
+            case Sealed(byte[] body) -> body;
+            case Open(MessageWriter borrowed) -> {
+                byte[] body = borrowed.toByteArray();
+                entries = new Sealed(body);
+                lender.accept(borrowed);
+                yield body;
+            }
+        };
     }
 
     byte[] toBody(long nowHlc, Consumer<MessageWriter> lender) {
-        seal(lender);
-        byte[] body = ((Sealed) entries).body();
+        byte[] body = sealedBody(lender);
         ByteBuffer.wrap(body)
                 .put(hasChanges() ? LogEntry.HOLD : LogEntry.CHECK)
                 .putLong(LogEntry.OLDEST_OFFSET, oldestHlc)

@@ -54,7 +54,7 @@ public final class SlotCells {
     /** Of the cells of each slot. */
     private final Cell[] sums = new Cell[HashSlot.COUNT];
 
-    /** When the first cell of each slot has to be scanned again. So a count visits no cell of an unchanged slot. */
+    /** When a cell of each slot is due for a scan, at the earliest. So a count visits no cell of an unchanged slot. */
     private final long[] dueMillis = new long[HashSlot.COUNT];
 
     // Of the sums of all slots, by database.
