@@ -15,6 +15,7 @@ import io.ringtail.cluster.transport.Loop;
 import io.ringtail.cluster.transport.ReplyPath;
 import io.ringtail.cluster.transport.TokenBucket;
 import io.ringtail.engine.Store;
+import io.ringtail.engine.StoreStatistics;
 import io.ringtail.engine.changes.ChangePosition;
 import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * replica that missed a write, for which no hint was kept, would get the write only when the key is read.
  *
  * <p>A cycle covers everything that this node shares with others, in a new random order each time, spread evenly over
- * the interval. While nothing differs, it costs one message for every {@value RepairJobs#PARTITIONS_MAX} partitions and
+ * the time that the {@link CyclePlanner} gives it. While nothing differs, it costs one message for every {@value RepairJobs#PARTITIONS_MAX} partitions and
  * replica. Both nodes of a pair do this, independently. Commands may ask for the repair of a range, a partition or
  * everything.
  *
@@ -56,8 +57,6 @@ public final class AntiEntropy {
     private static final long IDLE_MILLIS = 1_000;
     /** No node that was started waits longer for its first cycle, whatever the interval. */
     private static final long FIRST_MILLIS_MAX = 10_000;
-    /** So often slots that are in sync are compared too. That finds damaged files, and bugs. */
-    private static final int CYCLES_BETWEEN_WHOLE = 60;
 
     /** What of the rate is not used within so long is forgone. */
     private static final long BURST_MILLIS = 200;
@@ -79,12 +78,7 @@ public final class AntiEntropy {
     private volatile RepairOptions options;
     private volatile boolean stopped;
     private volatile EqualSlots equalSlots = EqualSlots.NONE;
-    private int cycles;
-    /**
-     * A disk that was rolled back unnoticed may hold keys that no stamp accounts for. A new node compares all too: the
-     * stamps of all slots are far more bytes than the hashes of a small store. Confined to the loop.
-     */
-    private boolean hasComparedAll;
+    private final CyclePlanner planner = new CyclePlanner();
     /** Shuffles the jobs of a cycle. Confined to the loop. */
     private final Random order = new Random(0);
     private volatile @Nullable Surroundings started;
@@ -247,17 +241,20 @@ public final class AntiEntropy {
         }
         Collections.shuffle(jobs, order);
         long beganNanos = around.loop().nanoTime();
-        long pauseMillis = Math.max(1, interval / jobs.size());
+        StoreStatistics stored = store.statistics();
+        CyclePlanner.Cycle planned = planner.begin(interval, stored.memtableEntries() + stored.tableEntries());
+        long pauseMillis = Math.max(1, planned.spanMillis() / jobs.size());
         new RepairRound(around, ring, jobs, pauseMillis, report -> {
-                    if (report.isWhole() || trustsAnyCycle) {
-                        hasComparedAll = true;
+                    boolean isWhole = report.isWhole() || trustsAnyCycle;
+                    if (isWhole) {
                         counters.cycleEnded(here.clock().nowMillis());
                         becomeWhole(around, ring.epoch(), closed, noted);
                     }
                     long tookMillis = (around.loop().nanoTime() - beganNanos) / 1_000_000;
-                    around.loop().schedule(() -> cycle(around, interval), Math.max(pauseMillis, interval - tookMillis));
+                    long leftMillis = planner.end(planned, isWhole, interval) - tookMillis;
+                    around.loop().schedule(() -> cycle(around, interval), Math.max(pauseMillis, leftMillis));
                 })
-                .skipping(++cycles % CYCLES_BETWEEN_WHOLE == 0 || !hasComparedAll ? EqualSlots.NONE : equalSlots)
+                .skipping(planned.comparesAll() ? EqualSlots.NONE : equalSlots)
                 .next();
     }
 

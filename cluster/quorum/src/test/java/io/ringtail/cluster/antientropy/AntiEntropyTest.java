@@ -317,8 +317,23 @@ class AntiEntropyTest {
     }
 
     @Test
+    void aSmallStoreIsComparedSoonAfterAllItsReplicasAreReached() {
+        world.isolate(3);
+        put(3, key("a"), value(1, "v"));
+        List<AntiEntropy> all = start(new RepairOptions(14, 1 << 30, 600_000, 600_000));
+        world.pass(11_000);
+        world.heal();
+        world.pass(20_000);
+
+        assertSame(key("a"), "v");
+        assertThat(all).allMatch(each -> each.counters().cycles.sum() == 1);
+    }
+
+    @Test
     void anotherIntervalHoldsAtOnceAndNoneEndsWhatIsUnderWay() {
         List<AntiEntropy> all = start(ASKED);
+        all.getFirst().pace(1 << 30, 1_000);
+        world.pass(5_000);
         all.getFirst().pace(1 << 30, 600_000);
         // One conversation has been, the next is minutes away.
         world.pass(10_000);
