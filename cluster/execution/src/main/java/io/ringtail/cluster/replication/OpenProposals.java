@@ -4,6 +4,7 @@ import io.ringtail.cluster.shard.LocalShards;
 import io.ringtail.cluster.shard.Shard;
 import io.ringtail.cluster.shard.ShardLoop;
 import io.ringtail.cluster.shard.Shards;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,13 +35,19 @@ public final class OpenProposals {
 
     private void lookAtProposals() {
         long looksMax = node.options.writeTimeoutMillis() / 2 / lookMillis + 1;
-        log.all().forEach(held -> held.looks++);
-        List<EntryLog.Held> left = log.all().stream()
-                .filter(held -> !held.isRetired)
-                .filter(held -> held.proposerId == 0
-                        || !at.reaches(held.proposerId)
-                        || held.looks > looksMax + CHUNK_MILLIS / lookMillis * held.chunkCount)
-                .toList();
+        List<EntryLog.Held> left = new ArrayList<>();
+        for (EntryLog.Held held : log.all()) {
+            boolean isOverdue = ++held.looks > looksMax + CHUNK_MILLIS / lookMillis * held.chunkCount;
+            if (!held.isRetired && (isOverdue || held.proposerId == 0 || !at.reaches(held.proposerId))) {
+                left.add(held);
+            }
+        }
+        if (!left.isEmpty()) {
+            settle(left);
+        }
+    }
+
+    private void settle(List<EntryLog.Held> left) {
         log.dropSettled(left);
         Shards shards = node.shards();
         Map<Shard, Long> terms = new LinkedHashMap<>();

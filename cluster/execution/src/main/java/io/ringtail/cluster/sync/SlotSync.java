@@ -94,8 +94,13 @@ public final class SlotSync {
         TrustPoll poll = new TrustPoll(at, shards);
         BitSet slots = (BitSet) toLookAt.clone();
         toLookAt.clear();
-        for (int first = 0; first < shards.stamps.size() && !slots.isEmpty(); first += shards.slotsEach()) {
-            lookAtShard(shards, first, slots, poll);
+        int slotsEach = shards.slotsEach();
+        for (int group = 0; group < shards.stamps.size(); group += HashSlot.COUNT) {
+            for (int slot = slots.nextSetBit(0); slot >= 0; ) {
+                int first = slot - slot % slotsEach;
+                lookAtShard(shards, group + first, slots, poll);
+                slot = slots.nextSetBit(first + slotsEach);
+            }
         }
         poll.begin(() -> {});
         compareNext();
@@ -105,15 +110,16 @@ public final class SlotSync {
     private void lookAtShard(Shards shards, int first, BitSet slots, TrustPoll poll) {
         SlotStamp ofFirst = shards.stamps.at(first);
         int endSlot = ofFirst.slot() + shards.slotsEach();
-        int slot = slots.nextSetBit(ofFirst.slot());
-        if (slot < 0 || slot >= endSlot || !shards.stamps.isReplicated(ofFirst)) {
+        if (!shards.stamps.isReplicated(ofFirst)) {
             return;
         }
         Shard shard = shards.of(ofFirst);
         boolean hasAmnesia = hasAmnesia(shard);
         long term = shard.term();
         List<SlotStamp> toAsk = new ArrayList<>();
-        for (; slot >= 0 && slot < endSlot; slot = slots.nextSetBit(slot + 1)) {
+        for (int slot = slots.nextSetBit(ofFirst.slot());
+                slot >= 0 && slot < endSlot;
+                slot = slots.nextSetBit(slot + 1)) {
             SlotStamp stamp = shards.stamps.at(first + slot - ofFirst.slot());
             SlotStamp.Condition condition = stamp.look();
             if (condition == SlotStamp.Condition.WAITING) {
