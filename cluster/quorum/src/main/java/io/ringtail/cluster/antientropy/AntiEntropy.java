@@ -123,7 +123,7 @@ public final class AntiEntropy {
         ChangeDigests.serve(here, server, from, id, body);
     }
 
-    /** Begins the first cycle, some time within an interval. */
+    /** Begins the first cycle, some time within an interval. An empty store is compared before its data come. */
     public void start(Carrier carrier) {
         Loop loop = carrier.loop;
         TokenBucket rate = new TokenBucket(options.bytesPerSecond(), BURST_MILLIS, RangeReader.BATCH_BYTES, loop.nanoTime());
@@ -140,7 +140,8 @@ public final class AntiEntropy {
         // Drawn here: on the control loop, which the random numbers are confined to.
         order.setSeed(random.nextLong());
         started = begun;
-        long first = Math.min(random.nextLong(options.intervalMillis() + 1), FIRST_MILLIS_MAX);
+        long firstMax = store.isEmpty() ? IDLE_MILLIS : FIRST_MILLIS_MAX;
+        long first = Math.min(random.nextLong(options.intervalMillis() + 1), firstMax);
         loop.execute(() -> beginCycles(begun, first));
     }
 

@@ -330,6 +330,17 @@ class AntiEntropyTest {
     }
 
     @Test
+    void aNewClusterIsComparedAtOnceAndThenRestsForItsInterval() {
+        List<AntiEntropy> all = start(new RepairOptions(14, 1 << 30, 600_000, 600_000));
+        world.pass(2_000);
+        assertThat(all).allMatch(each -> each.counters().cycles.sum() == 1);
+
+        put(1, key("a"), value(1, "v"));
+        world.pass(500_000);
+        assertThat(all).allMatch(each -> each.keysHashed() == 0);
+    }
+
+    @Test
     void anotherIntervalHoldsAtOnceAndNoneEndsWhatIsUnderWay() {
         List<AntiEntropy> all = start(ASKED);
         all.getFirst().pace(1 << 30, 1_000);
