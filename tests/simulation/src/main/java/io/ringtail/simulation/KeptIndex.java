@@ -23,11 +23,14 @@ final class KeptIndex {
 
     private boolean isBuilt;
 
+    /** The name of the last index whose {@code FT.CREATE} was acknowledged. */
+    private @Nullable String created;
+
     KeptIndex(DocumentType type) {
         this.type = type;
     }
 
-    /** An index that replaces a dropped one has another name, because a node may learn of the drop late. */
+    /** An index that replaces a dropped one has another name, because the outcome of the drop may be unknown. */
     String name() {
         return type + "-" + generation;
     }
@@ -35,6 +38,11 @@ final class KeptIndex {
     /** Whether {@code FT.INFO} has said that the first indexing is over. */
     boolean isBuilt() {
         return isBuilt;
+    }
+
+    /** Whether an index of that name has been created, and no drop of it has begun. */
+    boolean exists(String name) {
+        return name.equals(created) && name.equals(name());
     }
 
     /** A search is outside of a first indexing if the index was built when it began, and this has stayed the same. */
@@ -51,7 +59,14 @@ final class KeptIndex {
             if (!lines.startsWith("FT.ALTER")) {
                 changed();
             }
-            return new Command(lines, _ -> {});
+            String name = name();
+            return new Command(lines, result -> {
+                if (lines.startsWith("FT.CREATE")
+                        && result.isAnswered()
+                        && result.text().equals("OK")) {
+                    created = name;
+                }
+            });
         }
         int before = changes;
         return new Command("FT.INFO " + name(), result -> {

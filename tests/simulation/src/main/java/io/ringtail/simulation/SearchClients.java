@@ -76,6 +76,9 @@ final class SearchClients implements StrictWorkload {
     /** Each node that has answered a search of an index since the faults, with that index. */
     private final Set<String> served = new TreeSet<>();
 
+    /** The searches that have not found an index whose creation was acknowledged. */
+    private final List<Violation> denials = new ArrayList<>();
+
     private boolean areAllServed;
 
     /** @param losses the power cuts that may take acknowledged writes away */
@@ -167,7 +170,17 @@ final class SearchClients implements StrictWorkload {
         boolean wasBuilt = index.isBuilt();
         int changes = index.changes();
         long lowestMillis = cluster.lowestWallMillis();
+        String name = index.name();
+        // A FLUSHDB of unknown outcome may still take a later index away.
+        boolean existed = index.exists(name) && !flushes;
         return new Command(lines, result -> {
+            if (existed
+                    && index.exists(name)
+                    && result.isAnswered()
+                    && result.text().equals(Result.NO_SUCH_INDEX)) {
+                denials.add(new Violation(
+                        "CreatedIndexesAreKnown", Requests.brief(lines), "no such index at " + connection, List.of()));
+            }
             if (result.isAnswered()
                     && !result.text().equals(Result.NO_SUCH_INDEX)
                     && wasBuilt
@@ -241,6 +254,7 @@ final class SearchClients implements StrictWorkload {
     @Override
     public List<Violation> check() {
         List<Violation> violations = new ArrayList<>(history.check());
+        denials.stream().limit(1).forEach(violations::add);
         if (areAllServed) {
             violations.addAll(compareIndexes());
         } else {

@@ -16,8 +16,10 @@ final class AwaitedWork {
     private boolean hasWaited;
     private long nanos;
 
-    AwaitedWork(CompletableFuture<byte[]> result, Runnable resume) {
+    /** @param earlierNanos what the job has waited for work before this */
+    AwaitedWork(CompletableFuture<byte[]> result, Runnable resume, long earlierNanos) {
         this.result = result;
+        nanos = earlierNanos;
         var unused = result.whenComplete((_, _) -> resume.run());
     }
 
@@ -29,12 +31,16 @@ final class AwaitedWork {
             throw Pause.CALLBACK.restart();
         }
         result = null;
-        nanos = System.nanoTime() - startNanos;
+        nanos += System.nanoTime() - startNanos;
         try {
             return taken.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
+    }
+
+    boolean isTaken() {
+        return result == null;
     }
 
     long nanos() {

@@ -332,8 +332,8 @@ public final class Job implements CurrentJob {
 
     @Override
     public byte[] await(Supplier<CompletableFuture<byte[]>> work) {
-        if (awaited == null) {
-            awaited = new AwaitedWork(work.get(), host()::resumeSoon);
+        if (awaited == null || awaited.isTaken()) {
+            awaited = new AwaitedWork(work.get(), host()::resumeSoon, awaitedNanos());
         }
         return awaited.take();
     }

@@ -24,7 +24,8 @@ public interface CurrentJob {
 
     /**
      * The result of work that goes on elsewhere, for a command flagged {@code AWAITS}. The first call begins the work.
-     * Until that has ended the handler is restarted. What the work has failed with is thrown.
+     * Until that has ended the handler is restarted. What the work has failed with is thrown. A call
+     * behind the one that has returned a result begins further work. The first call after the restart returns its result.
      */
     byte[] await(Supplier<CompletableFuture<byte[]>> work);
 

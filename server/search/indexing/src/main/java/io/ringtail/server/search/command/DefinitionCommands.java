@@ -165,8 +165,10 @@ final class DefinitionCommands {
                 edit.affected().forEach(ownerCheck);
             };
             return CatalogChange.propose(context.node().catalog(), context.indexes(), database, checked)
-                    .thenCompose(
-                            version -> context.searches().whenAllHave(version).thenApply(_ -> OK));
+                    .thenCompose(version -> context.searches()
+                            .catalogQuorum()
+                            .whenSpread(version)
+                            .thenApply(_ -> OK));
         }
     }
 }

@@ -26,6 +26,7 @@ import io.ringtail.server.search.query.IndexRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The table of the {@code FT.*} commands, and those of them that read. Safe for concurrent use. */
@@ -60,35 +61,32 @@ public final class SearchCommands {
     }
 
     private void addDefinitions() {
-        add("ft.create", -5, DefinitionCommands::create, concerns::ofCreate)
-                .flags(DEFINES, DENYOOM)
+        addChange("ft.create", -5, DefinitionCommands::create, concerns::ofCreate)
+                .flags(DENYOOM)
                 .docs(
                         "1.0.0",
                         "O(N), N keys of a node, in the background",
                         "Creates an index of hashes or JSON documents.",
                         "index [ON HASH|JSON] [PREFIX count prefix [prefix ...]] [option ...] SCHEMA field [field"
                                 + " ...]");
-        add("ft.alter", -5, DefinitionCommands::alter, concerns::ofAlter)
-                .flags(DEFINES, DENYOOM)
+        addChange("ft.alter", -5, DefinitionCommands::alter, concerns::ofAlter)
+                .flags(DENYOOM)
                 .docs(
                         "1.0.0",
                         "O(N), N keys of a node, in the background",
                         "Adds fields to an index.",
                         "index SCHEMA ADD field [field ...]");
-        add("ft.dropindex", -2, DefinitionCommands::dropIndex, concerns.ofDrop("DD", WRITTEN_KEYS, INDEXES))
-                .flags(DEFINES)
+        addChange("ft.dropindex", -2, DefinitionCommands::dropIndex, concerns.ofDrop("DD", WRITTEN_KEYS, INDEXES))
                 .docs("2.0.0", "O(1), or O(N) with DD", "Drops an index, and with DD its keys.", "index [DD]");
-        add("ft.drop", -2, DefinitionCommands::dropOfOld, concerns.ofDrop("KEEPDOCS", INDEXES, WRITTEN_KEYS))
-                .flags(DEFINES)
+        addChange("ft.drop", -2, DefinitionCommands::dropOfOld, concerns.ofDrop("KEEPDOCS", INDEXES, WRITTEN_KEYS))
                 .docs("1.0.0", "O(N), or O(1) with KEEPDOCS", "Drops an index and its keys.", "index [KEEPDOCS]");
-        add("ft.aliasadd", 3, DefinitionCommands::addAlias, concerns.named(2, INDEXES))
-                .flags(DEFINES, DENYOOM)
+        addChange("ft.aliasadd", 3, DefinitionCommands::addAlias, concerns.named(2, INDEXES))
+                .flags(DENYOOM)
                 .docs("1.0.0", "O(1)", "Gives an index another name.", "alias index");
-        add("ft.aliasupdate", 3, DefinitionCommands::updateAlias, concerns.named(2, INDEXES))
-                .flags(DEFINES, DENYOOM)
+        addChange("ft.aliasupdate", 3, DefinitionCommands::updateAlias, concerns.named(2, INDEXES))
+                .flags(DENYOOM)
                 .docs("1.0.0", "O(1)", "Adds an alias, or moves it to another index.", "alias index");
-        add("ft.aliasdel", 2, DefinitionCommands::deleteAlias, concerns.named(1, INDEXES))
-                .flags(DEFINES)
+        addChange("ft.aliasdel", 2, DefinitionCommands::deleteAlias, concerns.named(1, INDEXES))
                 .docs("1.0.0", "O(1)", "Removes an alias.", "alias");
     }
 
@@ -104,43 +102,40 @@ public final class SearchCommands {
         addQuery("ft.tagvals", 3, IndexRequest.Kind.TAGVALS)
                 .docs("1.0.0", "O(N), N tags", "Lists the tags of a field.", "index field");
         addQuery("ft.info", 2, IndexRequest.Kind.INFO).docs("1.0.0", "O(1)", "Describes an index.", "index");
-        add("ft.cursor", -4, SearchCommands::cursor, concerns.named(2, INDEXES))
+        addSearch("ft.cursor", -4, 2, SearchCommands::cursor, concerns.named(2, INDEXES))
                 .docs(
                         "1.1.0",
                         "O(N), N rows answered",
                         "Reads further rows of an aggregation, or ends it.",
                         "READ|DEL index cursor [COUNT count]");
-        table.add("ft.aliaslist", 2, this::listAliases)
-                .flags(NOSCRIPT, USES_DATABASE)
-                .concern(Concern.always(INDEXES))
+        addListing("ft.aliaslist", 2, this::listAliases)
                 .docs("8.10.0", "O(N), N aliases", "Lists the aliases of an index.", "index");
-        table.add("ft._list", 1, this::list)
-                .flags(NOSCRIPT, USES_DATABASE)
-                .concern(Concern.always(INDEXES))
-                .docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
+        addListing("ft._list", 1, this::list).docs("2.0.0", "O(N), N indexes", "Lists the indexes.", "");
     }
 
     private void addQueryAids() {
-        add("ft.explain", -3, (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAIN), concerns.named(1, INDEXES))
+        addRead("ft.explain", -3, (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAIN), concerns.named(1, INDEXES))
                 .docs("1.0.0", "O(1)", "Shows how a query is parsed.", "index query [option ...]");
-        add("ft.explaincli", -3, (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAINCLI), concerns.named(1, INDEXES))
+        addRead(
+                        "ft.explaincli",
+                        -3,
+                        (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAINCLI),
+                        concerns.named(1, INDEXES))
                 .docs("1.0.0", "O(1)", "Shows how a query is parsed, line by line.", "index query [option ...]");
-        add("ft.spellcheck", -3, DictionaryCommands::checkSpelling, concerns::ofSpellCheck)
+        addRead("ft.spellcheck", -3, DictionaryCommands::checkSpelling, concerns::ofSpellCheck)
                 .docs(
                         "1.4.0",
                         "O(N), N near words",
                         "Suggests words for the misspelled ones of a query.",
                         "index query [option ...]");
-        add("ft.synupdate", -4, DefinitionCommands::updateSynonyms, concerns::ofAlter)
-                .flags(DEFINES, DENYOOM)
+        addChange("ft.synupdate", -4, DefinitionCommands::updateSynonyms, concerns::ofAlter)
+                .flags(DENYOOM)
                 .docs(
                         "1.2.0",
                         "O(N), N synonyms",
                         "Adds words to a group of synonyms.",
                         "index group [SKIPINITIALSCAN] word [word ...]");
-        table.add("ft.syndump", 2, this::listSynonyms)
-                .flags(NOSCRIPT, USES_DATABASE)
-                .concern(Concern.always(INDEXES))
+        addListing("ft.syndump", 2, this::listSynonyms)
                 .docs("1.2.0", "O(N), N synonyms", "Lists the synonyms of an index with their groups.", "index");
     }
 
@@ -169,22 +164,51 @@ public final class SearchCommands {
     }
 
     private Command addQuery(String name, int arity, IndexRequest.Kind kind) {
-        return add(name, arity, (of, call) -> ask(of, call, kind), concerns.named(1, DOCUMENTS));
+        return addSearch(name, arity, 1, (of, call) -> ask(of, call, kind), concerns.named(1, DOCUMENTS));
     }
 
-    private Command add(String name, int arity, Starter starter, Concern.Finder concern) {
-        return table.add(name, arity, call -> answer(call, starter))
+    private Command addSearch(String name, int arity, int nameArgument, Starter starter, Concern.Finder concern) {
+        return add(name, arity, concern, call -> reply(call, reads().search(call, nameArgument, work(call, starter))));
+    }
+
+    private Command addRead(String name, int arity, Starter starter, Concern.Finder concern) {
+        return add(name, arity, concern, call -> reply(call, reads().read(call, work(call, starter))));
+    }
+
+    private Command addChange(String name, int arity, Starter starter, Concern.Finder concern) {
+        return add(name, arity, concern, call -> reply(call, reads().change(call, work(call, starter))))
+                .flags(DEFINES);
+    }
+
+    private Command addListing(String name, int arity, Consumer<Call> listing) {
+        return add(name, arity, Concern.always(INDEXES), call -> {
+            reads().look(call);
+            listing.accept(call);
+        });
+    }
+
+    private Command add(String name, int arity, Concern.Finder concern, Consumer<Call> handler) {
+        return table.add(name, arity, call -> {
+                    try {
+                        handler.accept(call);
+                    } catch (SearchException e) {
+                        throw new CommandException(String.valueOf(e.getMessage()));
+                    }
+                })
                 .flags(AWAITS, NOSCRIPT, USES_DATABASE)
                 .concern(concern);
     }
 
-    private void answer(Call call, Starter starter) {
-        try {
-            byte[] reply = call.job().await(() -> starter.begin(context.get(), call));
-            call.reply().raw(reply, 0, reply.length);
-        } catch (SearchException e) {
-            throw new CommandException(String.valueOf(e.getMessage()));
-        }
+    private CatalogReads reads() {
+        return new CatalogReads(context.get());
+    }
+
+    private Supplier<CompletableFuture<byte[]>> work(Call call, Starter starter) {
+        return () -> starter.begin(context.get(), call);
+    }
+
+    private static void reply(Call call, byte[] encoded) {
+        call.reply().raw(encoded, 0, encoded.length);
     }
 
     private static CompletableFuture<byte[]> ask(SearchContext context, Call call, IndexRequest.Kind kind) {

@@ -45,25 +45,32 @@ final class SearchMessages {
     // ---- asking; no answer is told from within the call
 
     void ask(long memberId, Share share, Consumer<Outcome> told) {
-        send(memberId, Subject.SHARE, share::write, share.partitions(), told);
+        send(memberId, Subject.SHARE, share::write, silence(share.partitions()), told);
     }
 
     void ask(long memberId, CursorRequest request, Consumer<Outcome> told) {
-        send(memberId, Subject.CURSOR, request::write, new BitSet(), told);
+        send(memberId, Subject.CURSOR, request::write, silence(new BitSet()), told);
+    }
+
+    private static Outcome silence(BitSet partitions) {
+        return new Share.Refused(Reason.BUSY, "a replica does not answer", partitions);
     }
 
     /** The member answers if it has a version of the catalog, and refuses otherwise. */
-    void askForCatalog(long memberId, long version, Consumer<Outcome> told) {
-        send(memberId, Subject.CATALOG, out -> out.writeLong(version), new BitSet(), told);
+    CompletableFuture<CatalogQuorum.Answer> askForCatalog(long memberId, long version) {
+        CompletableFuture<Outcome> told = new CompletableFuture<>();
+        Outcome silence = new Share.Failed("a member does not answer");
+        send(memberId, Subject.CATALOG, out -> out.writeLong(version), silence, told::complete);
+        return told.thenApply(outcome -> switch (outcome) {
+            case Share.Answered _ -> CatalogQuorum.Answer.HAS;
+            case Share.Refused _ -> CatalogQuorum.Answer.LACKS;
+            case Share.Failed _, Share.Counted _ -> CatalogQuorum.Answer.NONE;
+        });
     }
 
     /** A search may take long, so the call ends when the member falls silent, and not after a fixed time. */
     private void send(
-            long memberId,
-            Subject subject,
-            Consumer<MessageWriter> request,
-            BitSet partitions,
-            Consumer<Outcome> told) {
+            long memberId, Subject subject, Consumer<MessageWriter> request, Outcome ifSilent, Consumer<Outcome> told) {
         MessageWriter out = Calls.begin(new MessageWriter(), MessageType.SEARCH);
         request.accept(out.writeByte(subject.ordinal()));
         CompletableFuture<Outcome> first = new CompletableFuture<>();
@@ -72,7 +79,7 @@ final class SearchMessages {
                 told.accept(outcome);
             }
         };
-        Runnable lost = () -> once.accept(new Share.Refused(Reason.BUSY, "a replica does not answer", partitions));
+        Runnable lost = () -> once.accept(ifSilent);
         boolean isSent = links.calls().version(memberId) >= ProtocolVersion.SEARCH
                 && links.calls()
                         .ask(

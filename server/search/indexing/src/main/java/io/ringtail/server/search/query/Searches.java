@@ -6,10 +6,8 @@ import io.ringtail.search.error.SearchException;
 import io.ringtail.server.search.catalog.Indexes;
 import io.ringtail.server.search.catalog.Placements;
 import io.ringtail.server.search.catalog.SearchIndex;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -19,9 +17,6 @@ import java.util.function.Consumer;
  * SearchException}. Safe for concurrent use; the work is coordinated on one event loop.
  */
 public final class Searches {
-    private static final int CATALOG_PAUSE_MILLIS = 2;
-    private static final long CATALOG_NANOS_MAX = 3_000_000_000L;
-
     final DataLoop links;
     final Indexes indexes;
     final Placements placements;
@@ -29,6 +24,7 @@ public final class Searches {
     final Cursors cursors;
     final SharesHere here;
     final SearchMessages messages;
+    private final CatalogQuorum catalogQuorum;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
@@ -41,6 +37,7 @@ public final class Searches {
         this.threads = threads;
         cursors = new Cursors(this);
         messages = new SearchMessages(this);
+        catalogQuorum = new CatalogQuorum(links, indexes, messages);
     }
 
     /** @param index that the request names, and that its user may read */
@@ -97,36 +94,8 @@ public final class Searches {
                 error -> reply.completeExceptionally(new SearchException(error)));
     }
 
-    /**
-     * Completes when all members that can be reached have a version of the catalog, or after a few seconds. Then the
-     * client's next command finds the change at any of them.
-     */
-    public CompletableFuture<?> whenAllHave(long version) {
-        long deadlineNanos = links.loop().nanoTime() + CATALOG_NANOS_MAX;
-        List<CompletableFuture<?>> all = new ArrayList<>();
-        for (Member member : links.node().ring().topology().members()) {
-            CompletableFuture<Boolean> has = new CompletableFuture<>();
-            all.add(has);
-            links.loop().execute(() -> awaitCatalog(member.id(), version, deadlineNanos, has));
-        }
-        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
-    }
-
-    private void awaitCatalog(long memberId, long version, long deadlineNanos, CompletableFuture<Boolean> has) {
-        Consumer<Boolean> told = isThere -> {
-            if (isThere || links.loop().nanoTime() - deadlineNanos > 0) {
-                has.complete(isThere);
-            } else {
-                links.loop().schedule(() -> awaitCatalog(memberId, version, deadlineNanos, has), CATALOG_PAUSE_MILLIS);
-            }
-        };
-        if (memberId == links.node().selfId()) {
-            told.accept(indexes.version() >= version);
-        } else if (links.reaches(memberId)) {
-            messages.askForCatalog(memberId, version, outcome -> told.accept(outcome instanceof Share.Answered));
-        } else {
-            has.complete(false);
-        }
+    public CatalogQuorum catalogQuorum() {
+        return catalogQuorum;
     }
 
     /** Its owner calls this now and then. */

@@ -1,0 +1,166 @@
+package io.ringtail.server.search.query;
+
+import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.topology.Member;
+import io.ringtail.cluster.topology.Topology;
+import io.ringtail.search.error.SearchException;
+import io.ringtail.server.search.catalog.Indexes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * Keeps a node that has missed a change of the catalog from answering by the old one. A change is acknowledged when a
+ * majority of the members has learned it. A reader goes on when a majority has nothing newer than its own node. The two
+ * majorities share a member.
+ *
+ * <p>Safe for concurrent use; the work is done on the loop of {@link Searches}.
+ */
+public final class CatalogQuorum {
+    private static final int PAUSE_MILLIS_MAX = 50;
+    private static final long PATIENCE_NANOS = 5_000_000_000L;
+
+    /** Whether a member has a version of the catalog. */
+    enum Answer {
+        HAS,
+        LACKS,
+        NONE
+    }
+
+    /** What the members have answered so far. */
+    private record Poll(Topology topology, Map<Long, Answer> answers) {
+        boolean isOver() {
+            return answers.size() == topology.members().size();
+        }
+
+        boolean any(Answer answer) {
+            return answers.containsValue(answer);
+        }
+
+        boolean most(Answer answer) {
+            return topology.electorate().isQuorum(memberId -> answers.get(memberId) == answer);
+        }
+    }
+
+    private record Waiter(CompletableFuture<Void> done, long sinceNanos) {}
+
+    private final DataLoop links;
+    private final Indexes indexes;
+    private final SearchMessages messages;
+
+    /** The readers that the next poll is for. One that is under way may have been answered before they came. */
+    private final List<Waiter> readers = new ArrayList<>();
+
+    private boolean isConfirming;
+
+    CatalogQuorum(DataLoop links, Indexes indexes, SearchMessages messages) {
+        this.links = links;
+        this.indexes = indexes;
+        this.messages = messages;
+    }
+
+    // ---- changing
+
+    /**
+     * Completes when a change may be acknowledged. It waits a few seconds for all members that can be reached, because
+     * a reader at a weak level asks nobody.
+     */
+    public CompletableFuture<Void> whenSpread(long version) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        links.loop()
+                .execute(
+                        () -> awaitSpread(version, new Waiter(done, links.loop().nanoTime())));
+        return done;
+    }
+
+    private void awaitSpread(long version, Waiter writer) {
+        var unused = poll(version, Poll::isOver).thenAccept(poll -> {
+            if (poll.most(Answer.HAS) && (!poll.any(Answer.LACKS) || isLate(writer))) {
+                writer.done.complete(null);
+            } else if (isLate(writer)) {
+                writer.done.completeExceptionally(new SearchException(
+                        "NOREPLICAS the outcome is unknown: too few members have heard of the change of the index"));
+            } else {
+                links.loop().schedule(() -> awaitSpread(version, writer), pauseMillis(writer));
+            }
+        });
+    }
+
+    // ---- reading
+
+    /** Completes when this node has every change that was acknowledged before the call. */
+    public CompletableFuture<Void> whenCurrent() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        links.loop().execute(() -> {
+            readers.add(new Waiter(done, links.loop().nanoTime()));
+            if (!isConfirming) {
+                confirm();
+            }
+        });
+        return done;
+    }
+
+    private void confirm() {
+        isConfirming = !readers.isEmpty();
+        if (!isConfirming) {
+            return;
+        }
+        int askedCount = readers.size();
+        var unused = poll(indexes.version() + 1, poll -> poll.most(Answer.LACKS))
+                .thenAccept(poll -> conclude(poll, readers.subList(0, askedCount)));
+    }
+
+    private void conclude(Poll poll, List<Waiter> asked) {
+        boolean isCurrent = poll.most(Answer.LACKS);
+        long pauseMillis = isCurrent ? 0 : pauseMillis(asked.getFirst());
+        String error = poll.any(Answer.HAS)
+                ? "TRYAGAIN the indexes have changed, and this node has not learned how yet"
+                : "NOREPLICAS the indexes may have changed, and too few members answer";
+        asked.removeIf(reader -> isCurrent
+                ? reader.done.complete(null)
+                : isLate(reader) && reader.done.completeExceptionally(new SearchException(error)));
+        if (isCurrent) {
+            confirm();
+        } else {
+            links.loop().schedule(this::confirm, pauseMillis);
+        }
+    }
+
+    // ---- asking
+
+    /** Completes as soon as the answers are enough, or when no more will come. */
+    private CompletableFuture<Poll> poll(long version, Predicate<Poll> isEnough) {
+        Poll poll = new Poll(links.node().ring().topology(), new HashMap<>());
+        CompletableFuture<Poll> ended = new CompletableFuture<>();
+        for (Member member : poll.topology.members()) {
+            var unused = ask(member.id(), version).thenAccept(answer -> {
+                poll.answers.put(member.id(), answer);
+                if (poll.isOver() || isEnough.test(poll)) {
+                    ended.complete(poll);
+                }
+            });
+        }
+        return ended;
+    }
+
+    private CompletableFuture<Answer> ask(long memberId, long version) {
+        if (memberId == links.node().selfId()) {
+            return CompletableFuture.completedFuture(indexes.version() >= version ? Answer.HAS : Answer.LACKS);
+        }
+        return links.reaches(memberId)
+                ? messages.askForCatalog(memberId, version)
+                : CompletableFuture.completedFuture(Answer.NONE);
+    }
+
+    private boolean isLate(Waiter waiter) {
+        return links.loop().nanoTime() - waiter.sinceNanos > PATIENCE_NANOS;
+    }
+
+    /** Pauses grow with the wait. */
+    private long pauseMillis(Waiter waiter) {
+        return Math.clamp((links.loop().nanoTime() - waiter.sinceNanos) / 4_000_000, 1, PAUSE_MILLIS_MAX);
+    }
+}
