@@ -113,6 +113,16 @@ class SearchRulesTest {
     }
 
     @Test
+    void aNodeThatCannotLearnAChangeSaysSo() {
+        try (Stage stage = Stage.withSearch(3)) {
+            stage.lose((from, to, type) -> (from == 2 || to == 2) && type == MessageType.DECIDED);
+            assertThat(stage.insist(0, CREATE)).isEqualTo("OK");
+
+            assertThat(stage.ask(2, SEARCH)).startsWith("TRYAGAIN the indexes have changed");
+        }
+    }
+
+    @Test
     void aChangeThatOnlyItsProposerHasLearnedIsNotAcknowledged() {
         try (Stage stage = Stage.withSearch(3)) {
             stage.lose((_, _, type) -> type == MessageType.DECIDED);

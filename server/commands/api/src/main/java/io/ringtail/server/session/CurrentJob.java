@@ -24,8 +24,10 @@ public interface CurrentJob {
 
     /**
      * The result of work that goes on elsewhere, for a command flagged {@code AWAITS}. The first call begins the work.
-     * Until that has ended the handler is restarted. What the work has failed with is thrown. A call
-     * behind the one that has returned a result begins further work. The first call after the restart returns its result.
+     * Until that has ended the handler is restarted. What the work has failed with is thrown.
+     *
+     * <p>A call behind the one that has returned a result begins further work. Its result is then returned by the first
+     * call of the restarted handler.
      */
     byte[] await(Supplier<CompletableFuture<byte[]>> work);
 

@@ -21,7 +21,12 @@ import java.util.function.Predicate;
  */
 public final class CatalogQuorum {
     private static final int PAUSE_MILLIS_MAX = 50;
-    private static final long PATIENCE_NANOS = 5_000_000_000L;
+
+    /** For a change to reach a member. */
+    private static final long SPREAD_NANOS_MAX = 5_000_000_000L;
+
+    /** For links to come up. The clients of a node that is cut off should soon try another. */
+    private static final long LINKS_NANOS_MAX = 1_000_000_000L;
 
     /** Whether a member has a version of the catalog. */
     enum Answer {
@@ -78,9 +83,10 @@ public final class CatalogQuorum {
 
     private void awaitSpread(long version, Waiter writer) {
         var unused = poll(version, Poll::isOver).thenAccept(poll -> {
-            if (poll.most(Answer.HAS) && (!poll.any(Answer.LACKS) || isLate(writer))) {
+            boolean isLate = waitedNanos(writer) > SPREAD_NANOS_MAX;
+            if (poll.most(Answer.HAS) && (!poll.any(Answer.LACKS) || isLate)) {
                 writer.done.complete(null);
-            } else if (isLate(writer)) {
+            } else if (isLate) {
                 writer.done.completeExceptionally(new SearchException(
                         "NOREPLICAS the outcome is unknown: too few members have heard of the change of the index"));
             } else {
@@ -114,18 +120,23 @@ public final class CatalogQuorum {
     }
 
     private void conclude(Poll poll, List<Waiter> asked) {
-        boolean isCurrent = poll.most(Answer.LACKS);
-        long pauseMillis = isCurrent ? 0 : pauseMillis(asked.getFirst());
-        String error = poll.any(Answer.HAS)
-                ? "TRYAGAIN the indexes have changed, and this node has not learned how yet"
-                : "NOREPLICAS the indexes may have changed, and too few members answer";
-        asked.removeIf(reader -> isCurrent
-                ? reader.done.complete(null)
-                : isLate(reader) && reader.done.completeExceptionally(new SearchException(error)));
-        if (isCurrent) {
+        if (poll.most(Answer.LACKS)) {
+            asked.forEach(reader -> reader.done.complete(null));
+            asked.clear();
             confirm();
+            return;
+        }
+        links.loop().schedule(this::confirm, pauseMillis(asked.getFirst()));
+        if (poll.any(Answer.HAS)) {
+            failOlder(asked, SPREAD_NANOS_MAX, "TRYAGAIN the indexes have changed, and this node is behind");
         } else {
-            links.loop().schedule(this::confirm, pauseMillis);
+            failOlder(asked, LINKS_NANOS_MAX, "NOREPLICAS the indexes may have changed, and too few members answer");
+        }
+    }
+
+    private void failOlder(List<Waiter> asked, long nanosMax, String error) {
+        while (!asked.isEmpty() && waitedNanos(asked.getFirst()) > nanosMax) {
+            asked.removeFirst().done.completeExceptionally(new SearchException(error));
         }
     }
 
@@ -155,12 +166,12 @@ public final class CatalogQuorum {
                 : CompletableFuture.completedFuture(Answer.NONE);
     }
 
-    private boolean isLate(Waiter waiter) {
-        return links.loop().nanoTime() - waiter.sinceNanos > PATIENCE_NANOS;
+    private long waitedNanos(Waiter waiter) {
+        return links.loop().nanoTime() - waiter.sinceNanos;
     }
 
     /** Pauses grow with the wait. */
     private long pauseMillis(Waiter waiter) {
-        return Math.clamp((links.loop().nanoTime() - waiter.sinceNanos) / 4_000_000, 1, PAUSE_MILLIS_MAX);
+        return Math.clamp(waitedNanos(waiter) / 4_000_000, 1, PAUSE_MILLIS_MAX);
     }
 }
