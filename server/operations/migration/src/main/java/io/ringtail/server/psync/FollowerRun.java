@@ -99,6 +99,9 @@ final class FollowerRun {
     /** What the snapshot and the changes of one follower are read with. */
     record Tools(FollowerSetup setup, ExportTarget target, OwnAnswers answers, LeftOut leftOut, ShadowCache shadows) {}
 
+    /** How long a snapshot has taken to make and to send, and when that was done. */
+    private record SentCopy(long tookNanos, long endNanos) {}
+
     final String id;
     final Terms terms;
     final FollowerLag lag;
@@ -111,16 +114,15 @@ final class FollowerRun {
     private volatile @Nullable ReplicationStream stream;
     private volatile boolean isEnded;
 
-    /** When its snapshot was begun, and when it had been sent. */
-    private volatile long copyStartNanos;
-
-    private volatile long copyEndNanos;
+    /** Null until the end of the snapshot leaves. */
+    private volatile @Nullable SentCopy sentCopy;
 
     /** When a connection last took the place of an open one. Guarded by this. */
     private long displacedNanos;
 
     // Confined to the thread.
     private @Nullable ChangeSender sender;
+    private long copyStartNanos;
     private boolean hasSentLength;
     private List<Library> sentLibraries = List.of();
 
@@ -202,11 +204,10 @@ final class FollowerRun {
 
     /** Whether it has left without loading its snapshot, and a rest since that copy is not over yet. */
     boolean hasRefusedSnapshotWithin(int timesTheCopy, long leastNanos) {
-        long restNanos = Math.max(leastNanos, timesTheCopy * (copyEndNanos - copyStartNanos));
-        return stream != null
+        return sentCopy instanceof SentCopy(long tookNanos, long endNanos)
                 && !link().isOpen()
                 && lag.acknowledgedOffset() < 0
-                && parts.nanoTime() - copyEndNanos < restNanos;
+                && parts.nanoTime() - endNanos < Math.max(leastNanos, timesTheCopy * tookNanos);
     }
 
     /** Asks when the follower has all writes until now. */
@@ -330,8 +331,12 @@ final class FollowerRun {
         boolean ignored = first.sendLine("$" + file.size());
         for (long offset = 0; offset < file.size(); offset += first.send(file, offset, file.size())) {
             checkWanted();
+            if (file.size() - offset <= FollowerLink.CHUNK_BYTES) {
+                // The follower may fail to load the snapshot and ask again before this thread takes its next step.
+                long nowNanos = parts.nanoTime();
+                sentCopy = new SentCopy(nowNanos - copyStartNanos, nowNanos);
+            }
         }
-        copyEndNanos = parts.nanoTime();
     }
 
     private void follow(Tools tools, BooleanSupplier isWatched) throws IOException {
