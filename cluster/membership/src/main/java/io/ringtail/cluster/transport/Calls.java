@@ -96,14 +96,16 @@ public final class Calls {
         if (pendingCount >= MAX_PENDING) {
             return false;
         }
-        request.setLong(ID_OFFSET, nextId);
+        // The heap may run out when the request has left. Its answer must not pass for that of the next request.
+        long id = nextId++;
+        request.setLong(ID_OFFSET, id);
         boolean isSent = isUnhurried
                 ? transport.sendUnhurried(memberId, request.bytes(), 0, request.size())
                 : transport.send(memberId, request.bytes(), 0, request.size());
         if (!isSent) {
             return false;
         }
-        await(nextId++, memberId, timeoutMillis + (request.size() >> 20) * MEBIBYTE_MILLIS, callback);
+        await(id, memberId, timeoutMillis + (request.size() >> 20) * MEBIBYTE_MILLIS, callback);
         return true;
     }
 

@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  * replica that missed a write, for which no hint was kept, would get the write only when the key is read.
  *
  * <p>A cycle covers everything that this node shares with others, in a new random order each time, spread evenly over
- * the time that the {@link CyclePlanner} gives it. While nothing differs, it costs one message for every {@value RepairJobs#PARTITIONS_MAX} partitions and
- * replica. Both nodes of a pair do this, independently. Commands may ask for the repair of a range, a partition or
- * everything.
+ * the time that the {@link CyclePlanner} gives it. While nothing differs, it costs one message for every {@value
+ * RepairJobs#PARTITIONS_MAX} partitions and replica. Both nodes of a pair do this, independently. Commands may ask for
+ * the repair of a range, a partition or everything.
  *
  * <p>Comparisons run on one event loop and its links, like all messages with data; reading and hashing run on other
  * threads. {@code repair-rate} limits the messages, {@link LeafHashes} limits the hashing, and both wait while flushes

@@ -1,11 +1,13 @@
 package io.ringtail.cluster.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.cluster.hint.ManualLoop;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +16,8 @@ class CallsTest implements Transport, Calls.Callback {
     private final Calls calls = new Calls(this, loop);
     private int replies;
     private int timeouts;
+    private long lastSentId;
+    private boolean exhaustsHeap;
 
     @Test
     void requestsThatOutlastManyOthersEndOnce() {
@@ -27,6 +31,22 @@ class CallsTest implements Transport, Calls.Callback {
         loop.pass(2000);
         answer(late);
         assertThat(List.of(replies, timeouts, calls.pendingCount())).containsExactly(1001, 1, 0);
+    }
+
+    @Test
+    void theAnswerToARequestThatHasLeftBeforeTheHeapRanOutGoesToNoOther() {
+        MessageWriter request = Calls.begin(new MessageWriter(), MessageType.FORWARD);
+        exhaustsHeap = true;
+        assertThatThrownBy(() -> calls.send(1, request, 1000, this)).isInstanceOf(OutOfMemoryError.class);
+        long firstId = lastSentId;
+        exhaustsHeap = false;
+        assertThat(calls.send(1, request, 1000, this)).isTrue();
+
+        answer(firstId);
+        assertThat(replies).isZero();
+
+        answer(lastSentId);
+        assertThat(replies).isOne();
     }
 
     private void answer(long id) {
@@ -46,6 +66,10 @@ class CallsTest implements Transport, Calls.Callback {
 
     @Override
     public boolean send(long memberId, byte[] message, int offset, int size) {
+        lastSentId = ByteBuffer.wrap(message).getLong(offset + 1);
+        if (exhaustsHeap) {
+            throw new OutOfMemoryError("a test");
+        }
         return true;
     }
 
