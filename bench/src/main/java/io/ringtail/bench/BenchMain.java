@@ -7,6 +7,7 @@ import io.ringtail.server.data.ClusterDataSource;
 import io.ringtail.simulation.SimulationCommand;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.old.OldRuns;
+import io.ringtail.simulation.old.PlannedRun;
 import java.util.Map;
 
 /**
@@ -24,7 +25,7 @@ public final class BenchMain {
         Map<String, Object> commands = Map.of(
                 "bench", new BenchCommand(),
                 "example", new ExampleCommand(),
-                "simulate", new SimulationCommand(RunningNodeFactory::new, new OldRuns()));
+                "simulate", new SimulationCommand(RunningNodeFactory::new, new OldRuns(), PlannedRun::run));
         System.exit(Main.run(ClusterDataSource::open, commands, arguments));
     }
 }

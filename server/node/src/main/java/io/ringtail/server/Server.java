@@ -238,6 +238,7 @@ public final class Server implements AutoCloseable {
         services.metrics().longTurns.stop();
         upkeep.stopping();
         listener.dismissClients();
+        services.data().retire();
         upkeep.close();
         services.messaging().close();
         services.security().tls().close();

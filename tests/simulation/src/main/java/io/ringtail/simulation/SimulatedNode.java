@@ -12,6 +12,7 @@ import io.ringtail.simulation.check.IndexEqualsStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,6 +38,9 @@ public interface SimulatedNode {
 
     /** The run is over: closes everything. */
     void close();
+
+    /** Hands its work to other members. The result completes when it may stop. */
+    CompletableFuture<?> retire();
 
     /** Closes the store in order, so that the next life on this disk is the same actor. */
     void stop();

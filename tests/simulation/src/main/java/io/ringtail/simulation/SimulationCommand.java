@@ -61,6 +61,9 @@ public final class SimulationCommand implements Callable<Integer> {
     @Option(names = "--old", description = "let clusters live for months, and compare all keys with a model")
     private boolean old;
 
+    @Option(names = "--planned", description = "add, remove and restart nodes under load, and let no command fail")
+    private boolean planned;
+
     @Option(
             names = "--workload",
             paramLabel = "WORKLOAD",
@@ -85,17 +88,26 @@ public final class SimulationCommand implements Callable<Integer> {
 
     private final Supplier<NodeFactory> factories;
     private final RunSeries oldRuns;
+    private final RunSeries plannedRuns;
 
     /**
      * @param factories makes what makes the nodes of one run
      * @param oldRuns those of {@code --old}
+     * @param plannedRuns those of {@code --planned}
      */
-    public SimulationCommand(Supplier<NodeFactory> factories, RunSeries oldRuns) {
+    public SimulationCommand(Supplier<NodeFactory> factories, RunSeries oldRuns, RunSeries plannedRuns) {
+        this.plannedRuns = plannedRuns;
         this.factories = factories;
         this.oldRuns = oldRuns;
     }
 
     private RunSeries series() {
+        if (planned) {
+            if (old || strict) {
+                throw new ParameterException(spec.commandLine(), "--planned excludes --old and --strict");
+            }
+            return plannedRuns;
+        }
         if (!old) {
             return (next, options) -> strict
                     ? Simulation.runStrict(next, options, factories.get())
@@ -140,6 +152,7 @@ public final class SimulationCommand implements Callable<Integer> {
                 out.println("to repeat it: ./ringtail simulate --seed " + result.seed() + " --seeds 1"
                         + (strict ? " --strict" : "")
                         + (old ? " --old" : "")
+                        + (planned ? " --planned" : "")
                         + (workload == null ? "" : " --workload " + workload)
                         + (nodeCount == 0 ? "" : " --nodes " + nodeCount)
                         + (hasUsualLength ? "" : " --fault-seconds " + faultSeconds)

@@ -7,6 +7,7 @@ import io.ringtail.simulation.Fault.Kind;
 import io.ringtail.simulation.check.Operation;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.old.OldRuns;
+import io.ringtail.simulation.old.PlannedRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.EnumSet;
@@ -61,7 +62,7 @@ class SimulationTest {
     @Test
     void theCommandSaysHowItWent() {
         StringWriter output = new StringWriter();
-        int code = new CommandLine(new SimulationCommand(RunningNodeFactory::new, new OldRuns()))
+        int code = new CommandLine(new SimulationCommand(RunningNodeFactory::new, new OldRuns(), PlannedRun::run))
                 .setOut(new PrintWriter(output))
                 .execute("--seed", "21", "--seeds", "2", "--nodes", "3");
         assertThat(code).as(output.toString()).isZero();
@@ -81,7 +82,7 @@ class SimulationTest {
                         setup.mending(),
                         Set.of(Flaw.MERGE_BY_ARRIVAL),
                         setup.program()));
-        int code = new CommandLine(new SimulationCommand(() -> flawed, new OldRuns()))
+        int code = new CommandLine(new SimulationCommand(() -> flawed, new OldRuns(), PlannedRun::run))
                 .setOut(new PrintWriter(output))
                 .execute("--seed", "21", "--minutes", "0.5", "--nodes", "4-5");
         assertThat(code).isEqualTo(1);

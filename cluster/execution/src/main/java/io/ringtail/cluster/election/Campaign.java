@@ -21,6 +21,7 @@ import io.ringtail.engine.record.WriteKind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,9 +51,9 @@ public final class Campaign {
 
     private static final long DRAIN_LOOK_MILLIS = 2;
     /** In a planned change a voter refuses only while it is a moment behind, so the first waits are short. */
-    private static final long RETRY_MILLIS = 5;
+    private static final long RETRY_MILLIS_MIN = 10;
 
-    private static final int RETRY_DOUBLINGS_MAX = 6;
+    private static final long RETRY_MILLIS_MAX = 320;
 
     /** How long another replica has to be the better leader. Members do not see a death at the same moment. */
     private static final long OUTRANKED_MILLIS = 150;
@@ -79,6 +80,10 @@ public final class Campaign {
     private final AtomicBoolean plansSoon = new AtomicBoolean();
     private final Successors successors;
     private final Map<Shard, Tenure> tenures = new LinkedHashMap<>();
+
+    /** When this node first stood for the shards that have had no leader since. */
+    private final Map<Shard, Long> firstStoodNanos = new HashMap<>();
+
     private final Set<Long> informed = new HashSet<>();
     private volatile Status own = Status.UNKNOWN;
     private volatile boolean isStopped;
@@ -86,7 +91,6 @@ public final class Campaign {
     private boolean isUnsettled = true;
     private boolean looksAtLocksSoon;
     private boolean wantsAllStatuses;
-    private int lostInRow;
 
     /** 0 while every shard has a leader. */
     private volatile long recheckMillis;
@@ -262,6 +266,7 @@ public final class Campaign {
         routes.complete(shards);
         node.primaries.look(shards, routes, own.reached(), at.loop.nanoTime());
         node.setRoutes(routes);
+        firstStoodNanos.keySet().removeIf(shard -> routes.of(shard) != null);
         if (node.leaderlessCount() == 0) {
             recheckMillis = 0;
         } else if (recheckMillis == 0) {
@@ -310,6 +315,7 @@ public final class Campaign {
     private void learn(Shards shards, Collection<Status> statuses) {
         boolean[] isNews = {false};
         forEachClaim(shards, statuses, (shard, claim) -> {
+            shard.claimed(claim.term());
             isNews[0] |= !shards.mayChangeBy(claim.epoch()) && log.establish(shard, claim.term());
         });
         if (isNews[0]) {
@@ -375,7 +381,7 @@ public final class Campaign {
 
     private Tenure drain(Shard shard, Tenure.Leading tenure) {
         shard.serve(0);
-        return tenure.drain(at.nanosIn(node.options.writeTimeoutMillis() / 2));
+        return tenure.drain(at.nanosIn(drainMillis()));
     }
 
     private boolean isDrained(Shards shards, Shard shard, Tenure.Draining tenure) {
@@ -431,8 +437,23 @@ public final class Campaign {
     private void stand(Shards shards, List<Shard> wanted) {
         if (!wanted.isEmpty()) {
             wanted.forEach(shard -> tenures.put(shard, new Tenure.Standing()));
-            new Election(candidate, shards, election -> elected(election, wanted)).begin(wanted);
+            wanted.forEach(shard -> firstStoodNanos.putIfAbsent(shard, at.loop.nanoTime()));
+            new Election(candidate, shards, this::isOverdue, election -> elected(election, wanted)).begin(wanted);
         }
+    }
+
+    /** Whether a shard has lacked a leader for as long as other leaders may take to let their commands end. */
+    private boolean isOverdue(Shard shard) {
+        return stoodMillis(shard) >= drainMillis();
+    }
+
+    private long stoodMillis(Shard shard) {
+        long nowNanos = at.loop.nanoTime();
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - firstStoodNanos.getOrDefault(shard, nowNanos));
+    }
+
+    private long drainMillis() {
+        return node.options.writeTimeoutMillis() / 2;
     }
 
     private void elected(Election election, List<Shard> wanted) {
@@ -446,13 +467,13 @@ public final class Campaign {
             }
         }
         List<Shard> lost = wanted.stream().filter(shard -> !election.won.contains(shard)).toList();
-        lostInRow = lost.isEmpty() ? 0 : Math.min(lostInRow + 1, RETRY_DOUBLINGS_MAX);
         if (!lost.isEmpty()) {
-            // Rivals wait for different times.
+            // Rivals wait for different times, and for longer the longer they have been at it.
+            long stoodMillis = lost.stream().mapToLong(this::stoodMillis).min().orElseThrow();
             at.loop.schedule(() -> {
                 lost.forEach(shard -> tenures.remove(shard, new Tenure.Standing()));
                 plan();
-            }, 1 + random.nextLong(RETRY_MILLIS << lostInRow));
+            }, 1 + random.nextLong(Math.clamp(stoodMillis, RETRY_MILLIS_MIN, RETRY_MILLIS_MAX)));
         }
         plan();
     }

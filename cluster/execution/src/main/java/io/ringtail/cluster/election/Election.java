@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A majority misses the leader, and then promises the term. Each committed entry is known to one of them.
  *   <li>Each open entry that they tell of is finished. If it may not be committed, it is proposed again in this term.
- *       For that its other shards have to promise the term too, so that all of them decide alike.
+ *       For that its other shards have to promise the term too, so that all of them decide alike. Their leaders are
+ *       not deposed at first: the entry's proposer tells its end, or its holders ask those leaders to end their terms.
  *   <li>A majority notes that the term is established. Entries that nobody has told of are void from then on.
  *   <li>The followers tell their stamps, so that the leader knows for which slots it may trust its store.
  * </ol>
@@ -41,19 +43,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class Election {
 
-    
-
     final Shards shards;
     long term;
     Set<Shard> won = Set.of();
 
     private final Candidate candidate;
     private final ShardLoop at;
+    private final Predicate<Shard> isOverdue;
     private final Consumer<Election> ended;
     private List<Poll.Told> told = List.of();
     private int unfinished = 1;
 
-    Election(Candidate candidate, Shards shards, Consumer<Election> ended) {
+    /** @param isOverdue whether a shard has waited long enough for the leaders of its entries' other shards */
+    Election(Candidate candidate, Shards shards, Predicate<Shard> isOverdue, Consumer<Election> ended) {
+        this.isOverdue = isOverdue;
         this.candidate = candidate;
         this.at = candidate.at();
         this.shards = shards;
@@ -78,8 +81,10 @@ final class Election {
         told = at.node.has(Flaw.ENTRIES_NOT_ADOPTED) ? List.of() : poll.told();
         Set<Shard> others = new LinkedHashSet<>();
         open().stream().filter(each -> !each.isCommitted()).forEach(each -> others.addAll(each.entry().shards(shards)));
-        others.removeAll(won);
-        poll(Step.PROMISE, others, ofOthers -> {
+        boolean deposes = others.stream().filter(won::contains).anyMatch(isOverdue);
+        // Voters would take this node's own claim for one that it has given up.
+        others.removeIf(shard -> won.contains(shard) || (!deposes && at.node.routes().of(shard) != null));
+        poll(deposes ? Step.DEPOSE : Step.PROMISE, others, ofOthers -> {
             ofOthers.won.addAll(won);
             open().forEach(each -> finish(each, ofOthers.won));
             finished(List.of());

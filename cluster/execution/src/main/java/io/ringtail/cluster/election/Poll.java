@@ -80,11 +80,16 @@ final class Poll implements Calls.Callback {
         }
         poll.asked.entrySet().removeIf(each -> {
             MessageWriter message = Calls.begin(new MessageWriter(), MessageType.ELECT);
-            message.writeLong(shards.ring.epoch()).writeByte(step.ordinal()).writeLong(term);
+            Step asked = step.knownTo(poll.versionOf(each.getKey()));
+            message.writeLong(shards.ring.epoch()).writeByte(asked.ordinal()).writeLong(term);
             each.getValue().forEach(seat -> message.writeLong(seat.shard().id));
             return !poll.send(each.getKey(), message);
         });
         poll.at.later(poll.asked.isEmpty() ? 0 : poll.at.patienceMillis(), poll::end);
+    }
+
+    private int versionOf(long memberId) {
+        return memberId == node.selfId ? node.protocolVersion : at.calls.version(memberId);
     }
 
     private boolean send(long memberId, MessageWriter message) {

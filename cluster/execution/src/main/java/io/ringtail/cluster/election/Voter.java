@@ -21,6 +21,9 @@ import java.util.function.Consumer;
 
 /** Answers candidates. What an answer promises is in the commit log before it goes. Confined to its loop. */
 public final class Voter {
+    /** How long the winner of an election has to claim its shard. It may have lost at other replicas. */
+    private static final long CLAIM_MILLIS = 250;
+
     private final ShardLoop at;
     private final LocalShards node;
     private final EntryLog log;
@@ -54,7 +57,7 @@ public final class Voter {
             vote(from, step, term, in, out);
             switch (step) {
                 case PROBE -> logged.accept(true);
-                case PROMISE -> afterSync(logged);
+                case PROMISE, DEPOSE -> afterSync(logged);
                 case ESTABLISH -> at.afterLog(failure -> logged.accept(failure == null));
             }
         });
@@ -77,7 +80,7 @@ public final class Voter {
         if (step != Step.PROBE) {
             log.termsChanged();
         }
-        if (step == Step.PROMISE) {
+        if (step == Step.PROMISE || step == Step.DEPOSE) {
             log.tell(granted, out);
         }
     }
@@ -85,16 +88,28 @@ public final class Voter {
     private boolean grant(long candidateId, Step step, long term, Shard shard) {
         long promised = shard.promised();
         return switch (step) {
-            case PROBE -> {
-                Claim claim = node.routes().of(shard);
-                yield claim == null || claim.memberId() == candidateId;
-            }
-            case PROMISE -> shard.grant(term);
+            case PROBE -> isVacantFor(candidateId, shard);
+            case PROMISE -> isVacantFor(candidateId, shard) && shard.grant(term);
+            case DEPOSE -> shard.grant(term);
             case ESTABLISH -> {
                 log.establish(shard, term);
+                if (term >= promised) {
+                    shard.elect(new Shard.Elected(candidateId, term, at.nanosIn(CLAIM_MILLIS)));
+                }
                 yield term >= promised;
             }
         };
+    }
+
+    /** A winner may serve before its claim has come here, so it counts as the leader from its election on. */
+    private boolean isVacantFor(long candidateId, Shard shard) {
+        if (node.routes().of(shard) instanceof Claim claim) {
+            return claim.memberId() == candidateId;
+        }
+        return !(shard.unclaimed() instanceof Shard.Elected winner)
+                || winner.memberId() == candidateId
+                || !at.reaches(winner.memberId())
+                || at.isPast(winner.dueNanos());
     }
 
     /** A promise is synced whatever the policy: no two leaders may have one term. */
@@ -118,9 +133,16 @@ public final class Voter {
         /** Whether the replica misses the leader too. It changes nothing, so one cut link deposes nobody. */
         PROBE,
         /** The replica refuses lower terms from now on, and tells its clock and its entries. */
-        PROMISE,
+        DEPOSE,
         /** All entries of lower terms are settled. */
-        ESTABLISH
+        ESTABLISH,
+        /** As {@link #DEPOSE}, but only if the replica misses the leader, whose commands would fail otherwise. */
+        PROMISE;
+
+        /** The step as a replica of some version knows it. */
+        Step knownTo(int version) {
+            return this == PROMISE && version < ProtocolVersion.VACANCIES ? DEPOSE : this;
+        }
     }
 
     /** What a replica says of one shard in a step of an election. Its ordinal is a byte of the protocol. */

@@ -40,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
     private final Execution execution;
     private final Map<MessageType, LinkService> services = new EnumMap<>(MessageType.class);
     private final List<LongConsumer> linkListeners = new ArrayList<>();
+    private IntSupplier jobsOfOthers = () -> 0;
     private final MessageReader reader = new MessageReader();
     private final MessageWriter answer = new MessageWriter();
     private final MessageWriter question = new MessageWriter();
@@ -160,6 +162,15 @@ public final class DataLoop implements TransportListener, PeerRequests {
     /** Has the id of a member told when its link comes up or breaks. To be called before the node starts. */
     public void whenLinkChanges(LongConsumer listener) {
         linkListeners.add(listener);
+    }
+
+    /** @param count of the commands that other members have forwarded to this loop, and that are not answered yet */
+    public void countJobsOfOthersBy(IntSupplier count) {
+        jobsOfOthers = count;
+    }
+
+    boolean runsJobsOfOthers() {
+        return jobsOfOthers.getAsInt() > 0;
     }
 
     private VersionGate versionGate() {

@@ -304,7 +304,7 @@ final class Proposal {
     /** No round has found a majority. */
     void abandon(@Nullable Verdict refusal) {
         advance(State.PROPOSED, State.ABANDONED);
-        if (refusal == Verdict.UNCONFIRMED
+        if (runsAgain(refusal)
                 && held != null
                 && !holders.isEmpty()
                 && !mayBeCommitted
@@ -317,6 +317,11 @@ final class Proposal {
         }
     }
 
+    /** Whether the commands get another run if the proposal is void. */
+    private static boolean runsAgain(@Nullable Verdict refusal) {
+        return refusal == Verdict.DEPOSED || refusal == Verdict.UNCONFIRMED;
+    }
+
     /** A proposal is void only if no other node can hold it, or have heard of it. */
     private void giveUp(@Nullable Verdict refusal) {
         if (refusal == Verdict.CLOCK) {
@@ -324,8 +329,7 @@ final class Proposal {
         }
         String reason = refusal == null ? "too few replicas have answered" : refusal.reason;
         Failure unknown = new Failure.Unknown(reason);
-        boolean runsAgain = refusal == Verdict.DEPOSED || refusal == Verdict.UNCONFIRMED;
-        Failure undone = runsAgain ? Failure.MOVED : new Failure.Refused(reason);
+        Failure undone = runsAgain(refusal) ? Failure.MOVED : new Failure.Refused(reason);
         node.locked(stripes, () -> {
             boolean isVoid = held == null || (holders.isEmpty() && delegated.isEmpty() && !held.wasTold);
             leaveToNextLeader();

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Takes a proposal back from the followers that hold it. Replicas near the leader accept a proposal long before the far
- * ones can doubt its reads, so without this each such doubt would end with an unknown outcome.
+ * ones can doubt its reads, so without this each such doubt would end with an unknown outcome. So would an entry of
+ * several shards that meets, in each of them, a replica with a promise to a candidate that has lost.
  *
  * <p>Only for a proposal that nobody can have found committed. If a holder refuses, the next leader decides as usual.
  * Confined to its loop.

@@ -3,12 +3,16 @@ package io.ringtail.cluster.shard;
 import io.ringtail.engine.record.HashSlot;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What has one leader: a partition, for all keyspaces that replicate it in the same way. It holds the terms that this
  * node knows, and outlives changes of the ring. Safe for concurrent use, as the fields say.
  */
 public final class Shard {
+
+    /** The winner of an election, whose claim is expected until some time. */
+    public record Elected(long memberId, long term, long dueNanos) {}
 
     static final int PARTITION_BITS = 16;
 
@@ -31,6 +35,9 @@ public final class Shard {
 
     /** Whether a term that was {@link #granted} has been established. Written under the lock. */
     private volatile boolean isReelected;
+
+    /** Written under the lock. */
+    private volatile @Nullable Elected unclaimed;
 
     Shard(long id, int number, Terms terms) {
         this.terms = terms;
@@ -79,6 +86,23 @@ public final class Shard {
         promise(term);
         granted = isGranted ? term : granted;
         return isGranted;
+    }
+
+    /** The caller holds the store's write lock. */
+    public void elect(Elected winner) {
+        unclaimed = winner;
+    }
+
+    /** A leader has told this node of its term. The caller holds the store's write lock. */
+    public void claimed(long term) {
+        if (unclaimed instanceof Elected winner && winner.term <= term) {
+            unclaimed = null;
+        }
+    }
+
+    /** The last winner that this node has voted for, until its claim has come. */
+    public @Nullable Elected unclaimed() {
+        return unclaimed;
     }
 
     public long established() {

@@ -149,6 +149,9 @@ public final class ProtocolVersion {
     /** From which on forwarded commands and their answers travel in bundles. */
     public static final int BUNDLES = 14;
 
+    /** From which on a candidate can ask for a promise that a replica refuses while it knows a leader. */
+    public static final int VACANCIES = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

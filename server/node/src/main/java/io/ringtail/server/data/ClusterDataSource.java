@@ -9,13 +9,13 @@ import io.ringtail.cluster.gossip.GossipOptions;
 import io.ringtail.cluster.gossip.SelfReport;
 import io.ringtail.cluster.hint.HintOptions;
 import io.ringtail.cluster.hint.HintStore;
-import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.membership.MembershipSettings;
 import io.ringtail.cluster.memory.MemoryBudget;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.node.NodeOptions;
+import io.ringtail.cluster.node.Retirement;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.engine.DataGuard;
@@ -76,8 +76,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterDataSource implements DataSource {
 
-    private static final int RETIRING_MILLIS_MAX = 2000;
-    private static final int SUCCESSION_MILLIS_MAX = 200;
+    private static final int RETIREMENT_SECONDS_MAX = 7;
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDataSource.class);
     private static final int OFFLOAD_THREADS = 4;
     /** As much as compaction gives way. */
@@ -395,8 +394,17 @@ public final class ClusterDataSource implements DataSource {
     }
 
     @Override
+    public void retire() {
+        // A loop that is stuck must not hold up the stop.
+        var unused = new Retirement(node)
+                .begin()
+                .thenApply(_ -> true)
+                .completeOnTimeout(false, RETIREMENT_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+    }
+
+    @Override
     public void leave(long timeoutMillis) {
-        awaitRetirement();
         load.stop();
         control.loop().eventLoop().submit(node::stop).awaitUninterruptibly(timeoutMillis, TimeUnit.MILLISECONDS);
         network.close(timeoutMillis);
@@ -405,25 +413,6 @@ public final class ClusterDataSource implements DataSource {
             pool.close(timeoutMillis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Lets what other nodes have sent here end, so that their clients notice nothing of a planned stop. */
-    private void awaitRetirement() {
-        Leadership leadership = node.leadership();
-        leadership.retire();
-        boolean hasLed = !leadership.routes().of(node.selfId()).isEmpty();
-        for (int i = 0; i < RETIRING_MILLIS_MAX && !leadership.routes().of(node.selfId()).isEmpty(); i++) {
-            LockSupport.parkNanos(1_000_000);
-        }
-        // Once others have elected a successor, they have heard of it, and send only what has waited for a pace.
-        for (int i = 0; i < SUCCESSION_MILLIS_MAX && hasLed && leadership.awaitsSuccessors(); i++) {
-            LockSupport.parkNanos(1_000_000);
-        }
-        int heldMillis =
-                node.dataLoops().stream().mapToInt(loop -> loop.bundles().heldByOthersMillis()).max().orElse(0);
-        for (int i = 0; i < heldMillis; i++) {
-            LockSupport.parkNanos(1_000_000);
         }
     }
 

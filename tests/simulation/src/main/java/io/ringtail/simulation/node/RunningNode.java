@@ -17,6 +17,7 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.node.NodeOptions;
+import io.ringtail.cluster.node.Retirement;
 import io.ringtail.cluster.quorum.QuorumOptions;
 import io.ringtail.cluster.register.TopologyFile;
 import io.ringtail.cluster.ring.ReplicaSet;
@@ -85,6 +86,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -433,6 +435,11 @@ final class RunningNode implements SimulatedNode {
     @Override
     public void close() {
         free(End.RUN_OVER);
+    }
+
+    @Override
+    public CompletableFuture<?> retire() {
+        return new Retirement(node).begin();
     }
 
     @Override

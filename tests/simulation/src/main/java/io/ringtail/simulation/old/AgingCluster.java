@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -160,6 +161,11 @@ final class AgingCluster implements AutoCloseable {
                 () -> running().stream().allMatch(node -> unfinished(node).isEmpty()));
     }
 
+    /** Waits until all members serve in one epoch, and no partition moves. Clients may be at work. */
+    void awaitMoves() {
+        await("partitions have moved", () -> running().stream().noneMatch(this::seesMembersChange));
+    }
+
     /** Waits until all replicas go by stamps. */
     void awaitSync(Requester requester) {
         await(
@@ -171,11 +177,15 @@ final class AgingCluster implements AutoCloseable {
                                 .contains("cluster_slots_out_of_sync:0")));
     }
 
-    private List<String> unfinished(SimulatedNode node) {
-        if (!node.isReady()
+    private boolean seesMembersChange(SimulatedNode node) {
+        return !node.isReady()
                 || node.epoch() != running().getFirst().epoch()
                 || !node.isSettled()
-                || Recount.canBegin(topology())) {
+                || Recount.canBegin(topology());
+    }
+
+    private List<String> unfinished(SimulatedNode node) {
+        if (seesMembersChange(node)) {
             return List.of("members change");
         }
         Map<String, Long> left = new TreeMap<>(node.leftovers());
@@ -328,6 +338,21 @@ final class AgingCluster implements AutoCloseable {
             node(index).stop();
             machine(index).crash(false);
         }
+    }
+
+    /** Stops a member as SIGTERM does: it closes its links in the moment in which it has handed its work over. */
+    void retire(int index) {
+        journal.note("n" + index + " retires");
+        CompletableFuture<?> retired = node(index).retire();
+        for (long waited = 0; !retired.isDone(); waited++) {
+            if (waited > PATIENCE_MILLIS) {
+                throw new BrokenPromise("HealedClusterServes", "a member retires", "not within two minutes");
+            }
+            pass(1);
+        }
+        journal.note("n" + index + " stops");
+        node(index).stop();
+        machine(index).crash(false);
     }
 
     /** What is sent to a member while it is cut off is lost. */

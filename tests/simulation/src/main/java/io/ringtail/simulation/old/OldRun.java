@@ -2,15 +2,9 @@ package io.ringtail.simulation.old;
 
 import io.ringtail.simulation.SimulationOptions;
 import io.ringtail.simulation.SimulationResult;
-import io.ringtail.simulation.check.History;
-import io.ringtail.simulation.check.Violation;
 import io.ringtail.simulation.world.SimulatedWorld;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -70,33 +64,8 @@ final class OldRun {
     }
 
     SimulationResult run() {
-        List<Violation> violations = new ArrayList<>();
-        try {
-            liveWitnessed();
-        } catch (BrokenPromise e) {
-            violations.add(violation(e.checker, e.subject, e.getMessage() + heldRecords(e.subject)));
-        } catch (IOException | RuntimeException | AssertionError e) {
-            StringWriter trace = new StringWriter();
-            e.printStackTrace(new PrintWriter(trace));
-            violations.add(violation("NothingThrows", "the run", trace.toString()));
-        } finally {
-            cluster.close();
-        }
-        return new SimulationResult(
-                world.seed(),
-                firstNodes,
-                requester.commandCount(),
-                new History(),
-                cluster.toString(),
-                List.of(),
-                violations,
-                world.eventsRun(),
-                world.traceHash());
-    }
-
-    private Violation violation(String checker, String subject, String what) {
-        String report = (what + "\nsteps:\n" + journal.about(subject)).replaceAll("x{9,}", "x…");
-        return new Violation(checker, subject, report, List.of());
+        return new WitnessedRun(world, journal, cluster, this::heldRecords)
+                .judge(this::live, firstNodes, requester::commandCount);
     }
 
     private String heldRecords(String key) {
@@ -106,16 +75,11 @@ final class OldRun {
                 .collect(Collectors.joining());
     }
 
-    /** A command may have caught the error of a witness. That error is the cause of whatever has followed. */
-    private void liveWitnessed() throws IOException {
-        try {
-            if (hasDatacenters) {
-                new DatacenterEpisodes(episodes).live();
-            } else {
-                episodes.live(firstNodes);
-            }
-        } finally {
-            world.witnesses().checkAgreed();
+    private void live() throws IOException {
+        if (hasDatacenters) {
+            new DatacenterEpisodes(episodes).live();
+        } else {
+            episodes.live(firstNodes);
         }
     }
 }

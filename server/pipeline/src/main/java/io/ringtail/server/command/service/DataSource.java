@@ -84,6 +84,9 @@ public interface DataSource extends AutoCloseable {
     /** Says once a second that clients are busy, so that the store does not rest. */
     default void noteUse() {}
 
+    /** Hands this node's work to other nodes. It has to be able to carry out their commands meanwhile. */
+    default void retire() {}
+
     /** Ends what joins this node with others, while the event loops still run. */
     default void leave(long timeoutMillis) {}
 

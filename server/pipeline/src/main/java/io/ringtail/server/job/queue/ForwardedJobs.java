@@ -68,6 +68,7 @@ public final class ForwardedJobs {
         this.links = links;
         this.dispatcher = dispatcher;
         early = new EarlyJobs(links, queues);
+        links.countJobsOfOthersBy(() -> jobCount);
         links.serve(MessageType.JOBS, (from, id, body) -> jobs(from, id, own(body)));
         links.serve(MessageType.FORWARD, (from, id, body) -> forward(from, id, own(body)));
     }
