@@ -1,15 +1,20 @@
 package io.ringtail.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.stamp.StampLayout;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.cluster.topology.KeyspaceSyntax;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,6 +59,30 @@ final class KeyspaceChangeTest {
             for (int key = 0; key < KEYS; key++) {
                 assertThat(stage.ask(0, "GET key" + key)).isEqualTo(Integer.toString(replies.size() / KEYS));
             }
+        }
+    }
+
+    /** One follower doubts the first round, and the other one is in the next epoch already. */
+    @Test
+    void aFollowerThatHasOnlyDoubtedAnEarlierRoundDoesNotKeepAProposalFromBeingTakenBack() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(0).getFirst();
+            stage.awaitSync();
+            Keyspace added = KeyspaceSyntax.parse("p:", Keyspace.DEFAULT);
+            long epoch = stage.node(0).epoch();
+            StampLayout ofDoubter = stage.node(1).leadership().stamps.layout();
+            Objects.requireNonNull(ofDoubter.of(new Key().set(0, key.getBytes(UTF_8))))
+                    .lose();
+            stage.cut(0, 2, true);
+            CompletableFuture<String> reply = stage.send(0, "INCR " + key);
+            stage.pass(5);
+            stage.node(1).propose(now -> with(now, added));
+            stage.passUntil(() -> stage.node(0).epoch() > epoch && stage.node(2).epoch() > epoch);
+
+            stage.cut(0, 2, false);
+
+            stage.passUntil(reply::isDone);
+            assertThat(reply).isCompletedWithValue("1");
         }
     }
 }

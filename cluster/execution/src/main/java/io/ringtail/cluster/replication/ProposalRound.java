@@ -241,7 +241,6 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
      */
     private void sendWhole(long memberId, TrustedReads toConfirm) {
         shared.abridging.lackedBase(memberId);
-        proposal.refusedBy(memberId, way);
         if (phase == Voting.OPEN || phase instanceof Copying) {
             sendAgain(memberId, toConfirm);
             proposal.forgetIfOver(memberId);
@@ -322,6 +321,10 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
 
     private void judge(long memberId, Verdict verdict, MessageReader in) {
         answers.heard(memberId, verdict.isAcceptance());
+        if (verdict == Verdict.NO_BASE || verdict == Verdict.UNCONFIRMED) {
+            // A later round may have to take the proposal back before this member's doubts are decided.
+            proposal.refusedBy(memberId, way);
+        }
         if (verdict == Verdict.NO_BASE) {
             sendWhole(memberId, batch.reads);
             return;
@@ -382,9 +385,6 @@ final class ProposalRound implements Calls.Callback, Delegation.Round {
         if (wereReadsRight && !isHeld) {
             sendWhole(memberId, new TrustedReads());
             return;
-        }
-        if (!isHeld) {
-            proposal.refusedBy(memberId, way);
         }
         count(memberId, wereReadsRight ? Verdict.ACCEPTED : Verdict.UNCONFIRMED);
         answered(memberId, false);
