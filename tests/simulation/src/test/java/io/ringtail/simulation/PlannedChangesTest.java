@@ -92,6 +92,22 @@ final class PlannedChangesTest {
         }
     }
 
+    /** Otherwise the first write would find the promise, and the second would wait for an election. */
+    @Test
+    void aPromiseToALostCandidateIsOvertakenWithoutAWrite() {
+        try (Stage stage = Stage.withReplicas(5, 5)) {
+            String key = stage.keysLedBy(0).getFirst();
+            promiseNextTerm(stage, 4, key);
+            long promised = shard(stage, 4, key).promised();
+
+            // In a real race the winner's claim comes after the promise, and has the voter look at all claims.
+            local(stage, 4).reconsider();
+            stage.pass(200);
+
+            assertThat(shard(stage, 0, key).term()).isGreaterThanOrEqualTo(promised);
+        }
+    }
+
     @Test
     void aStopWaitsForACommandThatIsOnItsWay() {
         try (Stage stage = Stage.withReplicas(5, 5)) {

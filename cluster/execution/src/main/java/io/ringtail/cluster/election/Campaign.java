@@ -325,19 +325,26 @@ public final class Campaign {
 
     /**
      * A leader that was stalled may have missed a whole term of another. Nobody sends it commands, so nothing else
-     * would end its term, and as the best replica it would keep all others from standing.
+     * would end its term, and as the best replica it would keep all others from standing. A leader whose rival has lost
+     * with this node's promise needs a higher term too, and should not learn that from a client's write.
      */
     private void tellIfDeposed(Shards shards, long memberId, Status status) {
         MessageWriter message = Calls.begin(at.message, MessageType.RENEW);
         int emptySize = message.size();
         forEachClaim(shards, List.of(status), (shard, claim) -> {
-            if (claim.isServing() && claim.term() < shard.established()) {
+            if (claim.isServing() && claim.term() < leastTerm(shards, shard)) {
                 message.writeLong(shard.id).writeLong(claim.term());
             }
         });
         if (memberId != node.selfId && message.size() > emptySize && !at.calls.tell(memberId, message)) {
             isUnsettled = true;
         }
+    }
+
+    /** The promise of a node that is no replica any longer stands in nobody's way. */
+    private long leastTerm(Shards shards, Shard shard) {
+        boolean votes = shards.seat(shard.id) instanceof Shards.Seat seat && seat.candidates().contains(node.selfId);
+        return votes ? shard.promised() : shard.established();
     }
 
     /** Moves each term of this node on. Returns the claims that are left. */
