@@ -145,6 +145,25 @@ final class PlannedChangesTest {
         }
     }
 
+    /** Of three replicas, the client's node gets its answer inside the proposal, and has to log that first. */
+    @Test
+    void aStopWaitsForAFollowerThatHasYetToPassOnAnAnswer() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(0).getFirst();
+            stage.awaitSync();
+            stage.stallDisk(1, 300);
+            CompletableFuture<String> reply = stage.send(1, "INCR " + key);
+            stage.pass(20);
+            assertThat(reply).isNotDone();
+
+            stop(stage, 0, stage.node(0).retire());
+            stage.breakLinks(0, 1);
+
+            stage.passUntil(reply::isDone);
+            assertThat(reply).isCompletedWithValue("1");
+        }
+    }
+
     private static String incrementing(String first, String second) {
         return "MULTI;INCR " + first + ";INCR " + second + ";EXEC";
     }

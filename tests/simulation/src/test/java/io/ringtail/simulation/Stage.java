@@ -244,6 +244,10 @@ final class Stage implements AutoCloseable {
         node(node).entrance(0).loop().pause(millis * MILLI);
     }
 
+    void stallDisk(int node, long millis) {
+        cluster.machine(node).stallDisk(millis * MILLI);
+    }
+
     void holdUpElections(boolean isSo) {
         world.network().lose((_, _, type) -> isSo && type == MessageType.ELECT.code());
     }

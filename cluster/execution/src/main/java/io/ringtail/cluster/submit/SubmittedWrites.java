@@ -104,8 +104,12 @@ public final class SubmittedWrites {
             writes.forEach(_ -> out.writeByte(BlindWrite.State.DONE.ordinal()));
         });
         ahead.awaitParts(writes.size());
-        SubmittedWrites submitted =
-                new SubmittedWrites(at, proposer, writes, level, client, failure -> ahead.end(() -> usual.accept(failure)));
+        Consumer<@Nullable Failure> ended = failure -> ahead.end(needsUsualAnswer -> {
+            if (needsUsualAnswer) {
+                usual.accept(failure);
+            }
+        });
+        SubmittedWrites submitted = new SubmittedWrites(at, proposer, writes, level, client, ended);
         submitted.answersAhead = List.of(ahead);
         submitted.begin();
     }

@@ -21,6 +21,12 @@ public final class AnswerAhead {
         PASSED_ON
     }
 
+    /** Is told once, when the commands have ended and it is known whether the follower has passed the answer on. */
+    @FunctionalInterface
+    public interface Ending {
+        void ended(boolean needsUsualAnswer);
+    }
+
     private final ReplyPath to;
     private final AcceptanceListener acceptances;
     private final Consumer<MessageWriter> ifCommitted;
@@ -28,7 +34,7 @@ public final class AnswerAhead {
     private int missingParts = 1;
     private long proposalId;
     private boolean isCounted;
-    private @Nullable Runnable usualAnswer;
+    private @Nullable Ending awaitingVerdict;
 
     /** @param ifCommitted writes the whole message that the follower gets if all goes well */
     public AnswerAhead(ReplyPath to, AcceptanceListener acceptances, Consumer<MessageWriter> ifCommitted) {
@@ -73,22 +79,22 @@ public final class AnswerAhead {
     public void heard(boolean hasAccepted) {
         if (state == State.SENT) {
             state = hasAccepted ? State.PASSED_ON : State.UNSENT;
-            if (usualAnswer != null && !hasAccepted) {
-                usualAnswer.run();
+            if (awaitingVerdict != null) {
+                awaitingVerdict.ended(!hasAccepted);
             }
         }
     }
 
-    /** The commands have ended. Sends the usual answer, if and when the follower turns out to need it. */
-    public void end(Runnable answer) {
+    /** The commands have ended. */
+    public void end(Ending ending) {
         if (isCounted) {
             // The writes themselves are counted by now.
             acceptances.failed(2, false);
         }
         switch (state) {
-            case UNSENT -> answer.run();
-            case SENT -> usualAnswer = answer;
-            case PASSED_ON -> {}
+            case UNSENT -> ending.ended(true);
+            case SENT -> awaitingVerdict = ending;
+            case PASSED_ON -> ending.ended(false);
         }
     }
 }

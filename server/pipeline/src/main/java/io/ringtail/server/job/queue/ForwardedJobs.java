@@ -120,12 +120,17 @@ public final class ForwardedJobs {
                         jobs,
                         new JobReplies.Summary(count, true, JobBatch.Rest.NONE)));
         JobBatch made = new JobBatch(slot, client, jobs, batch -> {
-            jobCount -= jobs.size();
             if (!batch.jobs.getFirst().isRead()) {
                 dispatcher.busySlots().written(slot, links.execution().view().nowMillis());
             }
             dispatcher.busySlots().closed(slot);
-            ahead.end(() -> answerJobs(from, id, batch, count));
+            ahead.end(needsUsualAnswer -> {
+                // Until the follower has passed its answer on, a closed link would make the outcome unknown to it.
+                jobCount -= jobs.size();
+                if (needsUsualAnswer) {
+                    answerJobs(from, id, batch, count);
+                }
+            });
         });
         dispatcher.busySlots().opened(slot);
         if (from.version() >= ProtocolVersion.LONG_JOBS) {
