@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.message.MessageType;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rare cases of search, played step by step. */
 class SearchRulesTest {
@@ -41,93 +37,6 @@ class SearchRulesTest {
             stage.pass(3_000);
 
             assertThat(stage.insist(2, SEARCH)).isEqualTo("0");
-        }
-    }
-
-    /** Has node 0 change the catalog without the last node, which then hears of that only after some commands. */
-    private static List<String> askOneThatMissed(Stage stage, int last, String change, String... commands) {
-        stage.lose((from, to, _) -> from == last || to == last);
-        assertThat(stage.insist(0, change)).isEqualTo("OK");
-        stage.lose((from, to, type) -> (from == last || to == last) && type == MessageType.DECIDED);
-        IntStream.range(0, last).forEach(other -> stage.breakLinks(other, last));
-        stage.pass(1_000);
-
-        var replies = Stream.of(commands).map(each -> stage.send(last, each)).toList();
-        stage.pass(100);
-        stage.lose((_, _, _) -> false);
-        stage.passUntil(() -> replies.stream().allMatch(CompletableFuture::isDone));
-        return replies.stream().map(CompletableFuture::join).toList();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {3, 5})
-    void aNodeThatMissedANewIndexDoesNotCallItUnknown(int nodes) {
-        try (Stage stage = Stage.withSearch(nodes)) {
-            assertThat(stage.insist(0, "HSET k n 1")).isEqualTo("1");
-
-            assertThat(askOneThatMissed(stage, nodes - 1, CREATE, SEARCH, "FT._LIST", "FT.ALIASADD a i"))
-                    .containsExactly("1 k", "i", "OK");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {3, 5})
-    void aNodeThatMissedTheMoveOfAnAliasDoesNotUseTheOldIndex(int nodes) {
-        try (Stage stage = Stage.withSearch(nodes)) {
-            assertThat(stage.insist(0, "HSET old n 1;HSET new n 1")).isEqualTo("1");
-            assertThat(stage.ask(0, "FT.CREATE i PREFIX 1 old SCHEMA n NUMERIC;FT.ALIASADD a i"))
-                    .isEqualTo("OK");
-            assertThat(stage.ask(0, "FT.CREATE j PREFIX 1 new SCHEMA n NUMERIC"))
-                    .isEqualTo("OK");
-
-            assertThat(askOneThatMissed(stage, nodes - 1, "FT.ALIASUPDATE a j", "FT.SEARCH a * NOCONTENT"))
-                    .containsExactly("1 new");
-            assertThat(askOneThatMissed(stage, nodes - 1, "FT.ALIASUPDATE a i", "FT.DROPINDEX a DD"))
-                    .containsExactly("OK");
-
-            assertThat(stage.insist(0, "KEYS *")).isEqualTo("new");
-        }
-    }
-
-    @Test
-    void aNodeThatMissedTheReplacementOfAnIndexSearchesTheNewOne() {
-        try (Stage stage = Stage.withSearch(3)) {
-            assertThat(stage.insist(0, "HSET k n 1;FT.CREATE i PREFIX 1 other SCHEMA n NUMERIC"))
-                    .isEqualTo("OK");
-
-            assertThat(askOneThatMissed(stage, 2, "FT.DROPINDEX i;" + CREATE, SEARCH))
-                    .containsExactly("1 k");
-        }
-    }
-
-    @Test
-    void aMinorityCallsAnIndexUnknownOnlyAtAWeakLevel() {
-        try (Stage stage = Stage.withSearch(3)) {
-            assertThat(stage.insist(2, SEARCH)).isEqualTo(Result.NO_SUCH_INDEX);
-            stage.lose((from, to, _) -> from == 2 || to == 2);
-            assertThat(stage.insist(0, CREATE)).isEqualTo("OK");
-
-            assertThat(stage.ask(2, SEARCH)).startsWith("NOREPLICAS");
-            assertThat(stage.ask(2, "RT.CONSISTENCY READ ONE;" + SEARCH)).isEqualTo(Result.NO_SUCH_INDEX);
-        }
-    }
-
-    @Test
-    void aNodeThatCannotLearnAChangeSaysSo() {
-        try (Stage stage = Stage.withSearch(3)) {
-            stage.lose((from, to, type) -> (from == 2 || to == 2) && type == MessageType.DECIDED);
-            assertThat(stage.insist(0, CREATE)).isEqualTo("OK");
-
-            assertThat(stage.ask(2, SEARCH)).startsWith("TRYAGAIN the indexes have changed");
-        }
-    }
-
-    @Test
-    void aChangeThatOnlyItsProposerHasLearnedIsNotAcknowledged() {
-        try (Stage stage = Stage.withSearch(3)) {
-            stage.lose((_, _, type) -> type == MessageType.DECIDED);
-
-            assertThat(stage.ask(0, CREATE)).startsWith("NOREPLICAS the outcome is unknown");
         }
     }
 

@@ -54,6 +54,11 @@ final class Stage implements AutoCloseable {
         return new Stage(Set.of(flaws), Deployment.withSearch(new SplittableRandom(1), SyncPolicy.ALWAYS), nodes);
     }
 
+    static Stage withSearch(List<Keyspace> keyspaces, int nodes) {
+        Deployment deployment = Deployment.withSearch(new SplittableRandom(1), SyncPolicy.ALWAYS);
+        return new Stage(Set.of(), deployment, nodes, keyspaces, 1);
+    }
+
     static Stage withReplicas(int replicas, int nodes) {
         Keyspace keyspace = new Keyspace("", replicas, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
         return withKeyspace(keyspace, nodes, 1);
@@ -61,17 +66,17 @@ final class Stage implements AutoCloseable {
 
     static Stage withKeyspace(Keyspace keyspace, int nodes, int loops) {
         Deployment newest = new Deployment(new SplittableRandom(1), SyncPolicy.ALWAYS, List.of());
-        return new Stage(Set.of(), newest, nodes, keyspace, loops);
+        return new Stage(Set.of(), newest, nodes, List.of(keyspace), loops);
     }
 
     private Stage(Set<Flaw> flaws, Deployment deployment, int nodes) {
-        this(flaws, deployment, nodes, Keyspace.DEFAULT, 1);
+        this(flaws, deployment, nodes, List.of(Keyspace.DEFAULT), 1);
     }
 
-    private Stage(Set<Flaw> flaws, Deployment deployment, int nodes, Keyspace keyspace, int loops) {
+    private Stage(Set<Flaw> flaws, Deployment deployment, int nodes, List<Keyspace> keyspaces, int loops) {
         this.deployment = deployment;
         cluster = new SimulatedCluster(world, new RunningNodeFactory(), SimulationOptions.DEFAULT.withFlaws(flaws),
-                List.of(keyspace), List.of(), loops, Mending.HINTS, deployment);
+                keyspaces, List.of(), loops, Mending.HINTS, deployment);
         cluster.start(nodes, 0);
         pass(3000);
         memberIds = IntStream.range(0, nodes).mapToObj(index -> node(index).memberId()).toList();

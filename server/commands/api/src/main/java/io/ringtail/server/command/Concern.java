@@ -1,8 +1,11 @@
 package io.ringtail.server.command;
 
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.protocol.Request;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a command that cannot be part of a commit has in common with commands on data. That decides whether a
@@ -39,6 +42,16 @@ public record Concern(Subject subject, int database, List<String> prefixes, Pred
     @FunctionalInterface
     public interface Finder {
         Concern find(Request request, int database);
+
+        /**
+         * Completes when this node has the definitions that {@link #find} goes by. It fails with a {@link
+         * CommandException} if the node cannot tell.
+         *
+         * @param level of the client's reads; null is that of the keyspaces
+         */
+        default CompletableFuture<?> whenCurrent(Request request, int database, @Nullable ConsistencyLevel level) {
+            return CompletableFuture.completedFuture(true);
+        }
     }
 
     /** For a command whose concern does not depend on its arguments. */

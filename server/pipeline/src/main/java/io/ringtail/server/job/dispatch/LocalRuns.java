@@ -9,6 +9,7 @@ import io.ringtail.cluster.view.Restart;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.Taking;
 import io.ringtail.server.command.service.Services;
@@ -82,7 +83,20 @@ final class LocalRuns {
         if (!job.client().pending.isEmpty()) {
             return Wait.BEHIND;
         }
-        return switch (StepOrder.of(Objects.requireNonNull(job.queued()), job.caller(), runner.call.databaseCount())) {
+        var order = new StepOrder(Objects.requireNonNull(job.queued()), job.caller(), runner.call.databaseCount());
+        if (execution.isDistributed() && order.hasChoice()) {
+            try {
+                byte[] ignored = job.await(
+                        () -> order.whenCurrent(job.client().readLevel()).thenApply(_ -> new byte[0]));
+            } catch (Restart _) {
+                return Wait.CALLBACK;
+            } catch (CommandException e) {
+                // The error's code stays in front, as when a commit is refused, so that clients try another node.
+                job.endTransaction();
+                return runner.fail(job, job.command(), reply, String.valueOf(e.getMessage()));
+            }
+        }
+        return switch (order.place()) {
             case StepOrder.Refused(String reason) -> checks.reject(job, job.command(), reply, reason);
             case StepOrder.Placed placed -> SplitTransaction.begin(job, placed).advance(context, runner, job, reply);
         };

@@ -1,5 +1,6 @@
 package io.ringtail.server.job.transaction;
 
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -17,7 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places the commands that have a {@link Concern}, here called steps, before or after a transaction's one commit. The
@@ -53,7 +57,7 @@ public final class StepOrder {
 
     private final Set<String> definedNames = new HashSet<>();
 
-    private StepOrder(QueuedTransaction queued, Caller caller, int databaseCount) {
+    public StepOrder(QueuedTransaction queued, Caller caller, int databaseCount) {
         this.queued = queued;
         databases = new int[queued.count()];
         int database = caller.database();
@@ -72,11 +76,28 @@ public final class StepOrder {
         }
     }
 
-    public static Outcome of(QueuedTransaction queued, Caller caller, int databaseCount) {
-        return new StepOrder(queued, caller, databaseCount).place();
+    /** Whether a step precedes a command on data. Otherwise all steps follow the commit, whatever they concern. */
+    public boolean hasChoice() {
+        return stepsBeforeData().findAny().isPresent();
     }
 
-    private Outcome place() {
+    /** Completes when this node knows what the steps concern. It may have missed a change of the indexes. */
+    public CompletableFuture<?> whenCurrent(@Nullable ConsistencyLevel level) {
+        return CompletableFuture.allOf(stepsBeforeData()
+                .map(step -> finderOf(step.index()).whenCurrent(queued.request(step.index()), step.database(), level))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private Stream<Step> stepsBeforeData() {
+        int lastOnData = queued.deferred().previousClearBit(queued.count() - 1);
+        return steps.stream().takeWhile(step -> step.index() < lastOnData);
+    }
+
+    private Concern.Finder finderOf(int index) {
+        return Objects.requireNonNull(queued.command(index).concern());
+    }
+
+    public Outcome place() {
         int earlyCount = 0;
         // Why the steps so far cannot go first.
         String obstacle = null;
@@ -119,7 +140,7 @@ public final class StepOrder {
     /** @param areFunctionsAsNow whether no earlier step has gone before the commit */
     private Concern concernOf(int index, boolean areFunctionsAsNow) {
         Command command = queued.command(index);
-        Concern own = Objects.requireNonNull(command.concern()).find(queued.request(index), databases[index]);
+        Concern own = finderOf(index).find(queued.request(index), databases[index]);
         if (knownPrefixCount + definedPrefixes.size() + own.prefixes().size() > PREFIXES_MAX) {
             knownPrefixCount = PREFIXES_MAX + 1;
             return new Concern(own.subject(), own.database(), Concern.ALL_KEYS);

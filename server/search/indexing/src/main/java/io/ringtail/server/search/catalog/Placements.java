@@ -58,7 +58,8 @@ public final class Placements {
         return partitions;
     }
 
-    private static List<Keyspace> keyspacesOf(Ring ring, List<byte[]> prefixes) {
+    /** The keyspaces that keys with some prefixes may belong to. */
+    public static List<Keyspace> keyspacesOf(Ring ring, List<byte[]> prefixes) {
         List<Keyspace> all = ring.topology().keyspaces();
         if (all.size() == 1) {
             return all;

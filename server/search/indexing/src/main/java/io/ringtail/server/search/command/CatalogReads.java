@@ -4,18 +4,19 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.node.ClusterNode;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.ConsistencyLevel;
-import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.server.command.Call;
+import io.ringtail.server.search.catalog.Placements;
 import io.ringtail.server.search.catalog.SearchIndex;
 import io.ringtail.server.search.query.CatalogQuorum;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a command wait for the {@link CatalogQuorum} before it goes by this node's catalog. Each method restarts the
- * command until its work has ended. Safe for concurrent use.
+ * Has a command wait for the {@link CatalogQuorum} before it goes by this node's catalog. A method that takes the call
+ * restarts it until its work has ended. Safe for concurrent use.
  */
 record CatalogReads(SearchContext context) {
     /** Stands for the reply while the work of the command has yet to begin. No reply is empty. */
@@ -26,9 +27,9 @@ record CatalogReads(SearchContext context) {
         return then(call, call.job().await(hasOthers() ? this::confirm : work), work);
     }
 
-    /** For a command that writes its reply itself. */
+    /** For a command that writes its reply itself. It names one index, or else is about all. */
     void look(Call call) {
-        if (isStrict(call, null)) {
+        if (isStrict(call, call.count() > 1 ? find(call, 1) : null)) {
             byte[] ignored = call.job().await(this::confirm);
         }
     }
@@ -44,6 +45,18 @@ record CatalogReads(SearchContext context) {
      */
     byte[] search(Call call, int nameArgument, Supplier<CompletableFuture<byte[]>> work) {
         return then(call, call.job().await(() -> beginSearch(call, nameArgument, work)), work);
+    }
+
+    /** For a transaction that has to place a change. */
+    CompletableFuture<?> beforeChange() {
+        return hasOthers() ? confirm() : CompletableFuture.completedFuture(CONFIRMED);
+    }
+
+    /** For a transaction that has to place a read of an index. */
+    CompletableFuture<?> beforeRead(int database, String name, @Nullable ConsistencyLevel level) {
+        return isStrict(level, context.indexes().find(database, name))
+                ? confirm()
+                : CompletableFuture.completedFuture(CONFIRMED);
     }
 
     private CompletableFuture<byte[]> beginSearch(
@@ -80,19 +93,21 @@ record CatalogReads(SearchContext context) {
         return !node.isAlone() && node.allSpeak(ProtocolVersion.SEARCH);
     }
 
-    /** Goes by the keyspace of the index, or else by the default one. */
     private boolean isStrict(Call call, @Nullable SearchIndex index) {
+        return isStrict(call.execution().client().readLevel(), index);
+    }
+
+    /** One strict keyspace of the index is enough. An index that is unknown here may lie in any keyspace. */
+    private boolean isStrict(@Nullable ConsistencyLevel asked, @Nullable SearchIndex index) {
         if (!hasOthers()) {
             return false;
         }
         Ring ring = context.node().ring();
-        byte[] prefix = IndexEntry.bytes(
-                index == null
-                        ? ""
-                        : index.entry().prefixes().stream().findFirst().orElse(""));
-        Keyspace keyspace = ring.keyspace(prefix, 0, prefix.length);
-        ConsistencyLevel asked = call.execution().client().readLevel();
-        return !keyspace.sloppy()
-                && ring.replicasOf(keyspace, 0).isMajority(asked == null ? keyspace.readLevel() : asked);
+        List<Keyspace> keyspaces = index == null
+                ? ring.topology().keyspaces()
+                : Placements.keyspacesOf(ring, index.definition().prefixes());
+        return keyspaces.stream()
+                .anyMatch(keyspace -> !keyspace.sloppy()
+                        && ring.replicasOf(keyspace, 0).isMajority(asked == null ? keyspace.readLevel() : asked));
     }
 }

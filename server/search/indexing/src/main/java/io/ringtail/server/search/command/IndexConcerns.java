@@ -1,19 +1,56 @@
 package io.ringtail.server.search.command;
 
+import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.protocol.Request;
 import io.ringtail.search.error.SearchException;
 import io.ringtail.search.schema.IndexDefinition;
+import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.Concern;
 import io.ringtail.server.command.Concern.Subject;
 import io.ringtail.server.search.catalog.SearchIndex;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link Concern} of each {@code FT.*} command. Safe for concurrent use. */
 record IndexConcerns(Supplier<SearchContext> context) {
+    private interface Confirmation {
+        CompletableFuture<?> begin(Request request, int database, @Nullable ConsistencyLevel level);
+    }
+
+    /** A finder that goes by this node's catalog, which may be behind. */
+    private record Confirmed(Concern.Finder finder, Confirmation confirmation) implements Concern.Finder {
+        @Override
+        public Concern find(Request request, int database) {
+            return finder.find(request, database);
+        }
+
+        @Override
+        public CompletableFuture<?> whenCurrent(Request request, int database, @Nullable ConsistencyLevel level) {
+            return confirmation.begin(request, database, level).exceptionally(failure -> {
+                throw failure.getCause() instanceof SearchException refusal
+                        ? new CommandException(String.valueOf(refusal.getMessage()))
+                        : new CompletionException(failure);
+            });
+        }
+    }
+
+    Concern.Finder confirmedAsChange(Concern.Finder finder) {
+        return new Confirmed(finder, (_, _, _) -> new CatalogReads(context.get()).beforeChange());
+    }
+
+    Concern.Finder confirmedAsRead(int nameArgument, Concern.Finder finder) {
+        return new Confirmed(
+                finder,
+                (request, database, level) -> new CatalogReads(context.get())
+                        .beforeRead(database, IndexEntry.text(request.bytes(nameArgument)), level));
+    }
+
     /** For a command that names an index in an argument. */
     Concern.Finder named(int argument, Subject subject) {
         return (request, database) -> {

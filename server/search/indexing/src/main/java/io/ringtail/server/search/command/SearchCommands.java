@@ -168,15 +168,27 @@ public final class SearchCommands {
     }
 
     private Command addSearch(String name, int arity, int nameArgument, Starter starter, Concern.Finder concern) {
-        return add(name, arity, concern, call -> reply(call, reads().search(call, nameArgument, work(call, starter))));
+        return add(
+                name,
+                arity,
+                concerns.confirmedAsRead(nameArgument, concern),
+                call -> reply(call, reads().search(call, nameArgument, work(call, starter))));
     }
 
     private Command addRead(String name, int arity, Starter starter, Concern.Finder concern) {
-        return add(name, arity, concern, call -> reply(call, reads().read(call, work(call, starter))));
+        return add(
+                name,
+                arity,
+                concerns.confirmedAsRead(1, concern),
+                call -> reply(call, reads().read(call, work(call, starter))));
     }
 
     private Command addChange(String name, int arity, Starter starter, Concern.Finder concern) {
-        return add(name, arity, concern, call -> reply(call, reads().change(call, work(call, starter))))
+        return add(
+                        name,
+                        arity,
+                        concerns.confirmedAsChange(concern),
+                        call -> reply(call, reads().change(call, work(call, starter))))
                 .flags(DEFINES);
     }
 
