@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that has missed a change of the indexes, played step by step. */
@@ -194,6 +195,26 @@ class MissedCatalogTest {
 
             assertThat(askOneThatMissed(stage, 2, "FT.ALIASUPDATE a j", AT_DEFAULT_LEVELS + "FT.SEARCH a * NOCONTENT"))
                     .containsExactly("1 new");
+        }
+    }
+
+    /** The search needs only two of the tag's three replicas, which are no majority of the five members. */
+    @ParameterizedTest
+    @CsvSource({"1, OK", "2, NOREPLICAS the outcome is unknown"})
+    void theDropOfAnIndexWithOneHashTagIsNotAcknowledgedWhileItCanBeSearched(int cutOffCount, String reply) {
+        try (Stage stage = Stage.withSearch(5)) {
+            assertThat(stage.insist(0, "HSET {t}k n 1;FT.CREATE i PREFIX 1 {t} SCHEMA n NUMERIC"))
+                    .isEqualTo("OK");
+            List<Integer> replicas = stage.replicasOf("{t}k");
+            List<Integer> cutOff = replicas.subList(0, cutOffCount);
+            assertThat(stage.insist(cutOff.getFirst(), SEARCH)).isEqualTo("1 {t}k");
+            stage.lose((from, to, _) -> cutOff.contains(from) != cutOff.contains(to));
+
+            String dropped = stage.ask(replicas.getLast(), "FT.DROPINDEX i");
+            String found = stage.ask(cutOff.getFirst(), SEARCH);
+
+            assertThat(dropped).as("while a search answers %s", found).startsWith(reply);
+            assertThat(found.equals("1 {t}k")).isNotEqualTo(dropped.equals("OK"));
         }
     }
 

@@ -12,6 +12,7 @@ import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.simulation.node.RunningNodeFactory;
 import io.ringtail.simulation.world.SimulatedMachine;
 import io.ringtail.simulation.world.SimulatedWorld;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -119,6 +120,11 @@ final class Stage implements AutoCloseable {
 
     boolean bringAboutSoleLeader() {
         return SoleLead.bringAbout(world, cluster.serving().values());
+    }
+
+    /** The nodes that store a key. */
+    List<Integer> replicasOf(String key) {
+        return node(0).replicas(key.getBytes(StandardCharsets.UTF_8)).stream().map(memberIds::indexOf).toList();
     }
 
     /** Keys of different slots. */

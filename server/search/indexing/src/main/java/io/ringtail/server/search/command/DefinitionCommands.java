@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The commands that create, alter and drop indexes and aliases. Stateless; each begins work and returns its reply. */
 final class DefinitionCommands {
@@ -50,11 +51,13 @@ final class DefinitionCommands {
         SearchIndex index = context.require(call, 1, () -> new SearchException(UNKNOWN));
         IndexDefinition altered = checked(index.definition().altered(SearchContext.words(call, 2)));
         return editor(context, call)
-                .change(edit -> edit.alter(
+                .change(
                         index,
-                        altered,
-                        context.node().clock().nowMillis(),
-                        context.node().allSpeak(ProtocolVersion.SEARCH_ROUNDS)));
+                        edit -> edit.alter(
+                                index,
+                                altered,
+                                context.node().clock().nowMillis(),
+                                context.node().allSpeak(ProtocolVersion.SEARCH_ROUNDS)));
     }
 
     static CompletableFuture<byte[]> updateSynonyms(SearchContext context, Call call) {
@@ -69,7 +72,7 @@ final class DefinitionCommands {
         if ((long) words.size() * (group.length() + Long.BYTES) > ReaderCatalog.BYTES_MAX) {
             throw new SearchException("ERR too many synonyms");
         }
-        return editor(context, call).change(edit -> edit.addSynonyms(index, group, words, sinceHlc));
+        return editor(context, call).change(index, edit -> edit.addSynonyms(index, group, words, sinceHlc));
     }
 
     private static String newName(Call call, int argument) {
@@ -113,10 +116,10 @@ final class DefinitionCommands {
         SearchIndex index = context.require(call, 1, () -> new SearchException(UNKNOWN_TO_DROP));
         Editor editor = editor(context, call);
         if (!deletesKeys) {
-            return editor.change(edit -> edit.drop(index));
+            return editor.change(index, edit -> edit.drop(index));
         }
         context.checkKeys(call, index.definition(), true);
-        return DocumentDeletion.run(context, index).thenCompose(_ -> editor.change(edit -> edit.drop(index)));
+        return DocumentDeletion.run(context, index).thenCompose(_ -> editor.change(index, edit -> edit.drop(index)));
     }
 
     static CompletableFuture<byte[]> addAlias(SearchContext context, Call call) {
@@ -159,7 +162,12 @@ final class DefinitionCommands {
 
     /** Changes the catalog for one user. */
     private record Editor(SearchContext context, int database, Consumer<IndexEntry> ownerCheck) {
+        /** Adds an index, or changes aliases. */
         CompletableFuture<byte[]> change(Consumer<CatalogEdit> change) {
+            return change(null, change);
+        }
+
+        CompletableFuture<byte[]> change(@Nullable SearchIndex changed, Consumer<CatalogEdit> change) {
             Consumer<CatalogEdit> checked = edit -> {
                 change.accept(edit);
                 edit.affected().forEach(ownerCheck);
@@ -167,7 +175,7 @@ final class DefinitionCommands {
             return CatalogChange.propose(context.node().catalog(), context.indexes(), database, checked)
                     .thenCompose(version -> context.searches()
                             .catalogQuorum()
-                            .whenSpread(version)
+                            .whenSpread(version, changed)
                             .thenApply(_ -> OK));
         }
     }

@@ -1,16 +1,23 @@
 package io.ringtail.server.search.query;
 
 import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.ring.ReplicaSet;
+import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Member;
 import io.ringtail.cluster.topology.Topology;
 import io.ringtail.search.error.SearchException;
+import io.ringtail.server.search.catalog.IndexPlacement;
 import io.ringtail.server.search.catalog.Indexes;
+import io.ringtail.server.search.catalog.Placements;
+import io.ringtail.server.search.catalog.SearchIndex;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a node that has missed a change of the catalog from answering by the old one. A change is acknowledged when a
@@ -54,6 +61,7 @@ public final class CatalogQuorum {
 
     private final DataLoop links;
     private final Indexes indexes;
+    private final Placements placements;
     private final SearchMessages messages;
 
     /** The readers that the next poll is for. One that is under way may have been answered before they came. */
@@ -61,9 +69,10 @@ public final class CatalogQuorum {
 
     private boolean isConfirming;
 
-    CatalogQuorum(DataLoop links, Indexes indexes, SearchMessages messages) {
+    CatalogQuorum(DataLoop links, Indexes indexes, Placements placements, SearchMessages messages) {
         this.links = links;
         this.indexes = indexes;
+        this.placements = placements;
         this.messages = messages;
     }
 
@@ -72,27 +81,47 @@ public final class CatalogQuorum {
     /**
      * Completes when a change may be acknowledged. It waits a few seconds for all members that can be reached, because
      * a reader at a weak level asks nobody.
+     *
+     * @param changed the index whose definition is outdated now; null for a new index and for aliases
      */
-    public CompletableFuture<Void> whenSpread(long version) {
+    public CompletableFuture<Void> whenSpread(long version, @Nullable SearchIndex changed) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         links.loop()
-                .execute(
-                        () -> awaitSpread(version, new Waiter(done, links.loop().nanoTime())));
+                .execute(() -> awaitSpread(
+                        version, changed, new Waiter(done, links.loop().nanoTime())));
         return done;
     }
 
-    private void awaitSpread(long version, Waiter writer) {
+    private void awaitSpread(long version, @Nullable SearchIndex changed, Waiter writer) {
         var unused = poll(version, Poll::isOver).thenAccept(poll -> {
             boolean isLate = waitedNanos(writer) > SPREAD_NANOS_MAX;
-            if (poll.most(Answer.HAS) && (!poll.any(Answer.LACKS) || isLate)) {
+            boolean isKnown = poll.most(Answer.HAS) && (changed == null || stopsSearches(poll, changed));
+            if (isKnown && (!poll.any(Answer.LACKS) || isLate)) {
                 writer.done.complete(null);
             } else if (isLate) {
                 writer.done.completeExceptionally(new SearchException(
                         "NOREPLICAS the outcome is unknown: too few members have heard of the change of the index"));
             } else {
-                links.loop().schedule(() -> awaitSpread(version, writer), pauseMillis(writer));
+                links.loop().schedule(() -> awaitSpread(version, changed, writer), pauseMillis(writer));
             }
         });
+    }
+
+    /**
+     * Whether one of the index's partitions has no majority of replicas that lack the change. A majority of the members
+     * does not ensure that for an index under one hash tag, or in some of the data centers.
+     */
+    private boolean stopsSearches(Poll poll, SearchIndex changed) {
+        Ring ring = links.node().ring();
+        IndexPlacement placement = placements.of(ring, changed.definition().prefixes());
+        Predicate<ReplicaSet> halfHaveIt = replicas -> {
+            long having = Arrays.stream(replicas.preference(), 0, replicas.countBefore())
+                    .mapToObj(ring.topology().members()::get)
+                    .filter(member -> poll.answers.get(member.id()) == Answer.HAS)
+                    .count();
+            return 2 * having >= replicas.countBefore();
+        };
+        return placement == null || !placement.partitionsWhere(halfHaveIt).isEmpty();
     }
 
     // ---- reading

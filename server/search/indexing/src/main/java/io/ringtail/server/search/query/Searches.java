@@ -37,7 +37,7 @@ public final class Searches {
         this.threads = threads;
         cursors = new Cursors(this);
         messages = new SearchMessages(this);
-        catalogQuorum = new CatalogQuorum(links, indexes, messages);
+        catalogQuorum = new CatalogQuorum(links, indexes, placements, messages);
     }
 
     /** @param index that the request names, and that its user may read */
