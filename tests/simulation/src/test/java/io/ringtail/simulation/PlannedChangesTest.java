@@ -11,6 +11,7 @@ import io.ringtail.simulation.old.PlannedRun;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Elections and stops that nothing has forced fail no command. */
@@ -161,6 +162,40 @@ final class PlannedChangesTest {
 
             stage.passUntil(reply::isDone);
             assertThat(reply).isCompletedWithValue("1");
+        }
+    }
+
+    /** A SET is not repeated if another client has written its key meanwhile. */
+    @Test
+    void aStopWaitsForAFollowerThatHasYetToPassOnTheAnswerToASet() {
+        try (Stage stage = new Stage(Set.of())) {
+            String key = stage.keysLedBy(0).getFirst();
+            stage.awaitSync();
+            stage.stallDisk(1, 300);
+            CompletableFuture<String> reply = stage.send(1, "SET " + key + " first");
+            stage.pass(20);
+            assertThat(stage.ask(2, "SET " + key + " second")).isEqualTo("OK");
+
+            stop(stage, 0, stage.node(0).retire());
+            stage.breakLinks(0, 1);
+
+            stage.passUntil(reply::isDone);
+            assertThat(reply).isCompletedWithValue("OK");
+        }
+    }
+
+    @Test
+    void oneElectionOvertakesAHighPromiseOfAVoterWhoseVotesDoNotCome() {
+        try (Stage stage = Stage.withReplicas(5, 5)) {
+            String key = stage.keysLedBy(0).getFirst();
+            long formerTerm = shard(stage, 0, key).term();
+            IntStream.range(0, 50).forEach(_ -> promiseNextTerm(stage, 4, key));
+            stage.lose((_, to, type) -> to == 4 && type == MessageType.ELECT);
+
+            local(stage, 4).reconsider();
+            stage.passUntil(() -> shard(stage, 0, key).term() > formerTerm);
+
+            assertThat(shard(stage, 0, key).term()).isGreaterThanOrEqualTo(formerTerm + 50);
         }
     }
 

@@ -333,7 +333,7 @@ public final class Campaign {
         int emptySize = message.size();
         forEachClaim(shards, List.of(status), (shard, claim) -> {
             if (claim.isServing() && claim.term() < leastTerm(shards, shard)) {
-                message.writeLong(shard.id).writeLong(claim.term());
+                message.writeLong(shard.id).writeLong(leastTerm(shards, shard) - 1);
             }
         });
         if (memberId != node.selfId && message.size() > emptySize && !at.calls.tell(memberId, message)) {

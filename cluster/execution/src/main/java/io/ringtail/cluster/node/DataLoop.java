@@ -170,7 +170,7 @@ public final class DataLoop implements TransportListener, PeerRequests {
     }
 
     boolean runsJobsOfOthers() {
-        return jobsOfOthers.getAsInt() > 0;
+        return jobsOfOthers.getAsInt() > 0 || leaders().at.hasOpenSubmissions();
     }
 
     private VersionGate versionGate() {

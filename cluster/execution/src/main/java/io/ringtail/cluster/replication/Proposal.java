@@ -102,10 +102,6 @@ final class Proposal {
         at.memory.add(body.length);
     }
 
-    State state() {
-        return state;
-    }
-
     private void advance(State from, State to) {
         if (state != from) {
             throw new AssertionError("proposal " + id + " is " + state + ", and cannot become " + to);

@@ -45,6 +45,7 @@ public final class ShardLoop {
     private final Reachability reachability;
     private final AtomicLong ownCommands = new AtomicLong();
     private final AtomicLong strayCommands = new AtomicLong();
+    private int openSubmissions;
 
     public ShardLoop(
             LocalShards node, Loop loop, Calls calls, Quorums quorums, ReplicaData data, Reachability reachability) {
@@ -65,6 +66,15 @@ public final class ShardLoop {
     /** For any thread: how many of those commands a client in cluster mode would have sent to another node. */
     public long strayCommands() {
         return strayCommands.get();
+    }
+
+    /** Counts a submission of another node from its arrival (1) until that node has its answer (-1). */
+    public void countSubmission(int change) {
+        openSubmissions += change;
+    }
+
+    public boolean hasOpenSubmissions() {
+        return openSubmissions > 0;
     }
 
     public boolean reaches(long memberId) {

@@ -104,7 +104,9 @@ public final class SubmittedWrites {
             writes.forEach(_ -> out.writeByte(BlindWrite.State.DONE.ordinal()));
         });
         ahead.awaitParts(writes.size());
+        at.countSubmission(1);
         Consumer<@Nullable Failure> ended = failure -> ahead.end(needsUsualAnswer -> {
+            at.countSubmission(-1);
             if (needsUsualAnswer) {
                 usual.accept(failure);
             }
