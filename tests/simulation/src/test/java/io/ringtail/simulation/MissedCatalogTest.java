@@ -228,4 +228,56 @@ class MissedCatalogTest {
             assertThat(stage.ask(2, AT_DEFAULT_LEVELS + "FT.ALIASLIST i")).isEqualTo("a");
         }
     }
+
+    @Test
+    void aNodeThatMissedTheReplacementOfAnIndexReadsACursorOfTheNewOne() {
+        try (Stage stage = Stage.withSearch(3)) {
+            assertThat(stage.insist(0, "HSET a n 1;HSET b n 1;HSET c n 1;" + CREATE))
+                    .isEqualTo("OK");
+            stage.lose((from, to, type) -> (from == 2 || to == 2) && type == MessageType.DECIDED);
+            assertThat(stage.insist(0, "FT.DROPINDEX i;" + CREATE)).isEqualTo("OK");
+
+            CompletableFuture<String> reply = stage.send(2, openCursor(stage, 0));
+            stage.pass(100);
+            stage.lose((_, _, _) -> false);
+            stage.passUntil(reply::isDone);
+
+            assertThat(reply.join()).startsWith("1 n 1");
+        }
+    }
+
+    @Test
+    void aNodeThatMissedTheDropOfAnIndexDoesNotReadItsCursor() {
+        try (Stage stage = Stage.withSearch(3)) {
+            assertThat(stage.insist(0, "HSET a n 1;HSET b n 1;HSET c n 1;" + CREATE))
+                    .isEqualTo("OK");
+
+            assertThat(askOneThatMissed(stage, 2, "FT.DROPINDEX i", openCursor(stage, 2)))
+                    .containsExactly(Result.NO_SUCH_INDEX);
+        }
+    }
+
+    /** Returns the command that reads the next row. */
+    private static String openCursor(Stage stage, int node) {
+        String reply = stage.insist(node, "FT.AGGREGATE i * LOAD 1 n WITHCURSOR COUNT 1");
+        return "FT.CURSOR READ i " + reply.substring(reply.lastIndexOf(' ') + 1);
+    }
+
+    /** Once a second the first member takes the indexes that a flush has voided out of the catalog. */
+    @ParameterizedTest
+    @CsvSource({"0, 5000", "0, 5300", "0, 5600", "2, 5000", "2, 5300", "2, 5600"})
+    void aNodeThatMissedAFlushDoesNotListItsIndexes(int missing, int cutMillis) {
+        try (Stage stage = Stage.withSearch(3)) {
+            assertThat(stage.insist(1, CREATE)).isEqualTo("OK");
+            stage.lose((from, to, _) -> from == missing || to == missing);
+            stage.pass(cutMillis);
+            assertThat(stage.insist(1, "FLUSHDB")).isEqualTo("OK");
+            stage.lose((_, _, _) -> false);
+
+            var replies = List.of(stage.send(missing, "FT._LIST"), stage.send(missing, CREATE));
+            stage.passUntil(() -> replies.stream().allMatch(CompletableFuture::isDone));
+
+            assertThat(replies).map(CompletableFuture::join).containsExactly("", "OK");
+        }
+    }
 }

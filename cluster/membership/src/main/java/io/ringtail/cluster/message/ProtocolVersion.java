@@ -152,6 +152,9 @@ public final class ProtocolVersion {
     /** From which on a candidate can ask for a promise that a replica refuses while it knows a leader. */
     public static final int VACANCIES = 14;
 
+    /** From which on a question for the catalog also asks for flushes that void an index. */
+    public static final int FLUSHED_INDEXES = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

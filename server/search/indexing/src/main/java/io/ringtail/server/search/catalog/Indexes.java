@@ -6,6 +6,8 @@ import io.ringtail.cluster.topology.ReaderCatalog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +56,21 @@ public final class Indexes {
     }
 
     public boolean isVoid(IndexEntry entry) {
-        return Long.compareUnsigned(entry.createdHlc(), node.store().floor(entry.database())) <= 0;
+        return isVoid(entry.database(), entry.createdHlc());
+    }
+
+    public boolean isVoid(int database, long createdHlc) {
+        return Long.compareUnsigned(createdHlc, node.store().floor(database)) <= 0;
+    }
+
+    /** By database, when its oldest index in force was created. A flush that voids any index voids that one. */
+    public Map<Integer, Long> oldestCreations() {
+        Map<Integer, Long> oldest = new TreeMap<>();
+        for (SearchIndex index : all()) {
+            oldest.merge(
+                    index.entry().database(), index.entry().createdHlc(), BinaryOperator.minBy(Long::compareUnsigned));
+        }
+        return oldest;
     }
 
     /** Each definition is parsed once. Two threads may both do that for a new catalog, with equal results. */

@@ -34,17 +34,17 @@ record CatalogReads(SearchContext context) {
         }
     }
 
-    /** For a command that this node answers alone. */
-    byte[] read(Call call, Supplier<CompletableFuture<byte[]>> work) {
-        return then(call, call.job().await(isStrict(call, find(call, 1)) ? this::confirm : work), work);
+    /** For a command that one node answers alone. */
+    byte[] read(Call call, int nameArgument, Supplier<CompletableFuture<byte[]>> work) {
+        return then(call, call.job().await(isStrict(call, find(call, nameArgument)) ? this::confirm : work), work);
     }
 
     /**
      * For a search. If it gives the index's own name, it begins at once: no replica helps with an index that it knows
      * to be dropped, so the search lasts until this node knows that too.
      */
-    byte[] search(Call call, int nameArgument, Supplier<CompletableFuture<byte[]>> work) {
-        return then(call, call.job().await(() -> beginSearch(call, nameArgument, work)), work);
+    byte[] search(Call call, Supplier<CompletableFuture<byte[]>> work) {
+        return then(call, call.job().await(() -> beginSearch(call, work)), work);
     }
 
     /** For a transaction that has to place a change. */
@@ -59,13 +59,12 @@ record CatalogReads(SearchContext context) {
                 : CompletableFuture.completedFuture(CONFIRMED);
     }
 
-    private CompletableFuture<byte[]> beginSearch(
-            Call call, int nameArgument, Supplier<CompletableFuture<byte[]>> work) {
-        SearchIndex index = find(call, nameArgument);
+    private CompletableFuture<byte[]> beginSearch(Call call, Supplier<CompletableFuture<byte[]>> work) {
+        SearchIndex index = find(call, 1);
         if (!isStrict(call, index)) {
             return work.get();
         }
-        if (index == null || !index.entry().name().equals(SearchContext.name(call, nameArgument))) {
+        if (index == null || !index.entry().name().equals(SearchContext.name(call, 1))) {
             return confirm();
         }
         // Another index may have taken the name before the search began.

@@ -102,7 +102,7 @@ public final class SearchCommands {
         addQuery("ft.tagvals", 3, IndexRequest.Kind.TAGVALS)
                 .docs("1.0.0", "O(N), N tags", "Lists the tags of a field.", "index field");
         addQuery("ft.info", 2, IndexRequest.Kind.INFO).docs("1.0.0", "O(1)", "Describes an index.", "index");
-        addSearch("ft.cursor", -4, 2, SearchCommands::cursor, concerns.named(2, INDEXES))
+        addRead("ft.cursor", -4, 2, SearchCommands::cursor, concerns.named(2, INDEXES))
                 .docs(
                         "1.1.0",
                         "O(N), N rows answered",
@@ -114,15 +114,16 @@ public final class SearchCommands {
     }
 
     private void addQueryAids() {
-        addRead("ft.explain", -3, (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAIN), concerns.named(1, INDEXES))
+        addRead("ft.explain", -3, 1, (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAIN), concerns.named(1, INDEXES))
                 .docs("1.0.0", "O(1)", "Shows how a query is parsed.", "index query [option ...]");
         addRead(
                         "ft.explaincli",
                         -3,
+                        1,
                         (of, call) -> ask(of, call, IndexRequest.Kind.EXPLAINCLI),
                         concerns.named(1, INDEXES))
                 .docs("1.0.0", "O(1)", "Shows how a query is parsed, line by line.", "index query [option ...]");
-        addRead("ft.spellcheck", -3, DictionaryCommands::checkSpelling, concerns::ofSpellCheck)
+        addRead("ft.spellcheck", -3, 1, DictionaryCommands::checkSpelling, concerns::ofSpellCheck)
                 .docs(
                         "1.4.0",
                         "O(N), N near words",
@@ -164,23 +165,14 @@ public final class SearchCommands {
     }
 
     private Command addQuery(String name, int arity, IndexRequest.Kind kind) {
-        return addSearch(name, arity, 1, (of, call) -> ask(of, call, kind), concerns.named(1, DOCUMENTS));
+        Starter starter = (of, call) -> ask(of, call, kind);
+        Concern.Finder concern = concerns.confirmedAsRead(1, concerns.named(1, DOCUMENTS));
+        return add(name, arity, concern, call -> reply(call, reads().search(call, work(call, starter))));
     }
 
-    private Command addSearch(String name, int arity, int nameArgument, Starter starter, Concern.Finder concern) {
-        return add(
-                name,
-                arity,
-                concerns.confirmedAsRead(nameArgument, concern),
-                call -> reply(call, reads().search(call, nameArgument, work(call, starter))));
-    }
-
-    private Command addRead(String name, int arity, Starter starter, Concern.Finder concern) {
-        return add(
-                name,
-                arity,
-                concerns.confirmedAsRead(1, concern),
-                call -> reply(call, reads().read(call, work(call, starter))));
+    private Command addRead(String name, int arity, int nameArgument, Starter starter, Concern.Finder finder) {
+        Concern.Finder concern = concerns.confirmedAsRead(nameArgument, finder);
+        return add(name, arity, concern, call -> reply(call, reads().read(call, nameArgument, work(call, starter))));
     }
 
     private Command addChange(String name, int arity, Starter starter, Concern.Finder concern) {

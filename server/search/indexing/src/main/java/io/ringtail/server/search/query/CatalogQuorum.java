@@ -35,7 +35,7 @@ public final class CatalogQuorum {
     /** For links to come up. The clients of a node that is cut off should soon try another. */
     private static final long LINKS_NANOS_MAX = 1_000_000_000L;
 
-    /** Whether a member has a version of the catalog. */
+    /** Whether a member has what a {@link CatalogQuestion} asks for. */
     enum Answer {
         HAS,
         LACKS,
@@ -93,7 +93,7 @@ public final class CatalogQuorum {
     }
 
     private void awaitSpread(long version, @Nullable SearchIndex changed, Waiter writer) {
-        var unused = poll(version, Poll::isOver).thenAccept(poll -> {
+        var unused = poll(CatalogQuestion.forVersion(version), Poll::isOver).thenAccept(poll -> {
             boolean isLate = waitedNanos(writer) > SPREAD_NANOS_MAX;
             boolean isKnown = poll.most(Answer.HAS) && (changed == null || stopsSearches(poll, changed));
             if (isKnown && (!poll.any(Answer.LACKS) || isLate)) {
@@ -144,7 +144,7 @@ public final class CatalogQuorum {
             return;
         }
         int askedCount = readers.size();
-        var unused = poll(indexes.version() + 1, poll -> poll.most(Answer.LACKS))
+        var unused = poll(CatalogQuestion.forNewerThan(indexes), poll -> poll.most(Answer.LACKS))
                 .thenAccept(poll -> conclude(poll, readers.subList(0, askedCount)));
     }
 
@@ -172,11 +172,11 @@ public final class CatalogQuorum {
     // ---- asking
 
     /** Completes as soon as the answers are enough, or when no more will come. */
-    private CompletableFuture<Poll> poll(long version, Predicate<Poll> isEnough) {
+    private CompletableFuture<Poll> poll(CatalogQuestion question, Predicate<Poll> isEnough) {
         Poll poll = new Poll(links.node().ring().topology(), new HashMap<>());
         CompletableFuture<Poll> ended = new CompletableFuture<>();
         for (Member member : poll.topology.members()) {
-            var unused = ask(member.id(), version).thenAccept(answer -> {
+            var unused = ask(member.id(), question).thenAccept(answer -> {
                 poll.answers.put(member.id(), answer);
                 if (poll.isOver() || isEnough.test(poll)) {
                     ended.complete(poll);
@@ -186,12 +186,12 @@ public final class CatalogQuorum {
         return ended;
     }
 
-    private CompletableFuture<Answer> ask(long memberId, long version) {
+    private CompletableFuture<Answer> ask(long memberId, CatalogQuestion question) {
         if (memberId == links.node().selfId()) {
-            return CompletableFuture.completedFuture(indexes.version() >= version ? Answer.HAS : Answer.LACKS);
+            return CompletableFuture.completedFuture(question.isMetBy(indexes) ? Answer.HAS : Answer.LACKS);
         }
         return links.reaches(memberId)
-                ? messages.askForCatalog(memberId, version)
+                ? messages.askForCatalog(memberId, question)
                 : CompletableFuture.completedFuture(Answer.NONE);
     }
 

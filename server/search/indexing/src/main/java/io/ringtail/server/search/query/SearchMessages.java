@@ -56,11 +56,12 @@ final class SearchMessages {
         return new Share.Refused(Reason.BUSY, "a replica does not answer", partitions);
     }
 
-    /** The member answers if it has a version of the catalog, and refuses otherwise. */
-    CompletableFuture<CatalogQuorum.Answer> askForCatalog(long memberId, long version) {
+    /** The member answers if it has what the question asks for, and refuses otherwise. */
+    CompletableFuture<CatalogQuorum.Answer> askForCatalog(long memberId, CatalogQuestion question) {
         CompletableFuture<Outcome> told = new CompletableFuture<>();
         Outcome silence = new Share.Failed("a member does not answer");
-        send(memberId, Subject.CATALOG, out -> out.writeLong(version), silence, told::complete);
+        int protocolVersion = links.calls().version(memberId);
+        send(memberId, Subject.CATALOG, out -> question.write(out, protocolVersion), silence, told::complete);
         return told.thenApply(outcome -> switch (outcome) {
             case Share.Answered _ -> CatalogQuorum.Answer.HAS;
             case Share.Refused _ -> CatalogQuorum.Answer.LACKS;
@@ -124,7 +125,7 @@ final class SearchMessages {
             case CURSOR -> searches.runHere(CursorRequest.read(body), told);
             case CATALOG ->
                 told.accept(
-                        searches.indexes.version() >= body.readLong()
+                        CatalogQuestion.read(body).isMetBy(searches.indexes)
                                 ? new Share.Answered(new byte[0])
                                 : new Share.Refused(Reason.BUSY, SharesHere.CHANGING, new BitSet()));
         }
