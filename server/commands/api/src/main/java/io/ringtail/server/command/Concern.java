@@ -1,11 +1,10 @@
 package io.ringtail.server.command;
 
-import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.protocol.Request;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a command that cannot be part of a commit has in common with commands on data. That decides whether a
@@ -47,9 +46,9 @@ public record Concern(Subject subject, int database, List<String> prefixes, Pred
          * Completes when this node has the definitions that {@link #find} goes by. It fails with a {@link
          * CommandException} if the node cannot tell.
          *
-         * @param level of the client's reads; null is that of the keyspaces
+         * @param execution has the client, whose read level counts
          */
-        default CompletableFuture<?> whenCurrent(Request request, int database, @Nullable ConsistencyLevel level) {
+        default CompletableFuture<?> whenCurrent(Request request, int database, Execution execution) {
             return CompletableFuture.completedFuture(true);
         }
     }

@@ -86,8 +86,7 @@ final class LocalRuns {
         var order = new StepOrder(Objects.requireNonNull(job.queued()), job.caller(), runner.call.databaseCount());
         if (execution.isDistributed() && order.hasChoice()) {
             try {
-                byte[] ignored = job.await(
-                        () -> order.whenCurrent(job.client().readLevel()).thenApply(_ -> new byte[0]));
+                byte[] ignored = job.await(() -> order.whenCurrent(execution).thenApply(_ -> new byte[0]));
             } catch (Restart _) {
                 return Wait.CALLBACK;
             } catch (CommandException e) {

@@ -1,6 +1,6 @@
 package io.ringtail.server.job.transaction;
 
-import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.CommandFlag;
@@ -21,7 +21,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Places the commands that have a {@link Concern}, here called steps, before or after a transaction's one commit. The
@@ -82,9 +81,10 @@ public final class StepOrder {
     }
 
     /** Completes when this node knows what the steps concern. It may have missed a change of the indexes. */
-    public CompletableFuture<?> whenCurrent(@Nullable ConsistencyLevel level) {
+    public CompletableFuture<?> whenCurrent(Execution execution) {
         return CompletableFuture.allOf(stepsBeforeData()
-                .map(step -> finderOf(step.index()).whenCurrent(queued.request(step.index()), step.database(), level))
+                .map(step ->
+                        finderOf(step.index()).whenCurrent(queued.request(step.index()), step.database(), execution))
                 .toArray(CompletableFuture[]::new));
     }
 

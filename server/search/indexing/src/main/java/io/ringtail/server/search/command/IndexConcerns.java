@@ -1,6 +1,6 @@
 package io.ringtail.server.search.command;
 
-import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.topology.IndexEntry;
 import io.ringtail.protocol.Request;
 import io.ringtail.search.error.SearchException;
@@ -15,12 +15,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link Concern} of each {@code FT.*} command. Safe for concurrent use. */
 record IndexConcerns(Supplier<SearchContext> context) {
     private interface Confirmation {
-        CompletableFuture<?> begin(Request request, int database, @Nullable ConsistencyLevel level);
+        CompletableFuture<?> begin(Request request, int database, Execution execution);
     }
 
     /** A finder that goes by this node's catalog, which may be behind. */
@@ -31,8 +30,8 @@ record IndexConcerns(Supplier<SearchContext> context) {
         }
 
         @Override
-        public CompletableFuture<?> whenCurrent(Request request, int database, @Nullable ConsistencyLevel level) {
-            return confirmation.begin(request, database, level).exceptionally(failure -> {
+        public CompletableFuture<?> whenCurrent(Request request, int database, Execution execution) {
+            return confirmation.begin(request, database, execution).exceptionally(failure -> {
                 throw failure.getCause() instanceof SearchException refusal
                         ? new CommandException(String.valueOf(refusal.getMessage()))
                         : new CompletionException(failure);
@@ -47,8 +46,11 @@ record IndexConcerns(Supplier<SearchContext> context) {
     Concern.Finder confirmedAsRead(int nameArgument, Concern.Finder finder) {
         return new Confirmed(
                 finder,
-                (request, database, level) -> new CatalogReads(context.get())
-                        .beforeRead(database, IndexEntry.text(request.bytes(nameArgument)), level));
+                (request, database, execution) -> new CatalogReads(context.get())
+                        .beforeRead(
+                                database,
+                                IndexEntry.text(request.bytes(nameArgument)),
+                                execution.client().readLevel()));
     }
 
     /** For a command that names an index in an argument. */
