@@ -151,6 +151,7 @@ public final class PagedTree extends Tree {
 
     /** Gives up the memory that a long chain has taken. The entries stay. */
     public void trim() {
+        window.close();
         rootRun.trim();
         releaseEntry();
     }

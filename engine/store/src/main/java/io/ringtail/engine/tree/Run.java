@@ -195,14 +195,10 @@ final class Run {
 
     /** These entries with the changes {@code upper[from, to)} laid over them. A leaf keeps no removals. */
     Run under(Run upper, int from, int to, boolean isLeaf) {
-        return from == to
-                ? this
-                : under(upper, from, to, isLeaf, new Run(size() + upper.size(from, to), count + to - from));
-    }
-
-    /** The same in the memory of another run, which it returns. */
-    Run under(Run upper, int from, int to, boolean isLeaf, Run made) {
-        made.count = 0;
+        if (from == to) {
+            return this;
+        }
+        Run made = new Run(size() + upper.size(from, to), count + to - from);
         int next = 0;
         int change = from;
         while (change < to) {
@@ -276,7 +272,7 @@ final class Run {
     }
 
     /** {@link #search} that looks at both ends first, where queues change. */
-    private int searchEnds(byte[] key, int offset, int size) {
+    int searchEnds(byte[] key, int offset, int size) {
         if (count == 0 || compare(count - 1, key, offset, size) < 0) {
             return ~count;
         }

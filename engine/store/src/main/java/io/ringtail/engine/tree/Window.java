@@ -2,30 +2,28 @@ package io.ringtail.engine.tree;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one leaf as a reader sees them, with the changes that wait above it. A {@link PagedTree} keeps the
- * last one, so that a walk, or the head of a queue, descends once for each leaf. Until the tree changes, it descends
- * only from the lowest page that is above both leaves. Confined to the tree's thread.
+ * Consecutive entries of a {@link PagedTree} as a reader sees them: a stretch of one leaf, or one of the changes that
+ * wait above it. The tree keeps the last window, so that a walk, or the head of a queue, descends once for each leaf.
+ * Until the tree changes, it descends only from the lowest page that is above both leaves. Confined to the tree's
+ * thread.
  */
 final class Window {
-    /** A page with the changes above it laid over its own. It covers the ranks {@code [firstRank, endRank)}. */
+    /** An inner page with the changes above it laid over its own. It covers the ranks {@code [firstRank, endRank)}. */
     private record Level(Page page, Run seen, long firstRank, long endRank) {
         boolean has(long rank) {
             return rank >= firstRank && rank < endRank;
         }
     }
 
-    private static final int KEPT_BYTES_MAX = 8 << 10;
-
     Run run = Run.EMPTY;
-
-    /** The memory for a leaf with changes. New memory for each would push the pages out of the processor's cache. */
-    private final Run changedLeaf = new Run(0, 0);
-
     /** The pages between the root and the leaf, from the top. */
     private final List<Level> path = new ArrayList<>();
 
+    private final ChangedLeaf leaf = new ChangedLeaf();
+    private long leafFirstRank;
     /** The entries {@code [from, to)} have the ranks from {@link #firstRank} on. */
     private int from;
 
@@ -42,34 +40,39 @@ final class Window {
     /** Returns the index in {@link #run} of the entry of a rank. */
     int seek(Page root, long rank, Draft draft) {
         if (rank < firstRank || rank - firstRank >= to - from) {
-            descend(root, rank, draft);
+            if (rank < leafFirstRank || rank - leafFirstRank >= leaf.count()) {
+                descend(root, rank, draft);
+            }
+            ChangedLeaf.Stretch stretch = leaf.stretchAt((int) (rank - leafFirstRank));
+            run = stretch.run();
+            from = stretch.from();
+            to = stretch.to();
+            firstRank = leafFirstRank + stretch.firstRank();
         }
         return from + (int) (rank - firstRank);
     }
 
-    /** Its pages may be replaced and freed. */
+    /** The root is about to change, and its pages may be replaced and freed. */
     void forgetPath() {
         path.clear();
+        to = leaf.isChange(run) ? from : to;
+        leaf.close();
     }
 
     private void descend(Page root, long rank, Draft draft) {
-        // The last leaf may be overwritten before this fails.
         to = from;
         while (!path.isEmpty() && !path.getLast().has(rank)) {
             path.removeLast();
         }
         Level level = path.isEmpty() ? new Level(root, root.run, 0, Long.MAX_VALUE) : path.getLast();
-        for (level = below(level, rank, draft); !level.page.isLeaf(); level = below(level, rank, draft)) {
+        for (level = below(level, rank, draft); level != null; level = below(level, rank, draft)) {
             path.add(level);
         }
-        PageFormat.check(rank - level.firstRank < level.seen.count, "it has fewer keys than its parent says");
-        run = level.seen;
-        from = 0;
-        to = run.count;
-        firstRank = level.firstRank;
+        PageFormat.check(rank - leafFirstRank < leaf.count(), "it has fewer keys than its parent says");
     }
 
-    private Level below(Level level, long rank, Draft draft) {
+    /** Returns null if the page below is a leaf, and opens that. */
+    private @Nullable Level below(Level level, long rank, Draft draft) {
         Child[] children = level.page.children;
         Run seen = level.seen;
         long before = level.firstRank;
@@ -89,11 +92,12 @@ final class Window {
             first = next;
         }
         Page page = draft.page(level.page, child);
-        boolean fitsLeaf = page.isLeaf() && first < end && page.run.size() + seen.size(first, end) <= KEPT_BYTES_MAX;
-        Run shown = fitsLeaf
-                ? page.run.under(seen, first, end, true, changedLeaf)
-                : page.run.under(seen, first, end, page.isLeaf());
-        return new Level(page, shown, before, endRank);
+        if (!page.isLeaf()) {
+            return new Level(page, page.run.under(seen, first, end, false), before, endRank);
+        }
+        leaf.open(page.run, seen, first, end);
+        leafFirstRank = before;
+        return null;
     }
 
     /** A key has been added (1), removed (-1) or replaced (0). */
