@@ -4,6 +4,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.ResidentHost;
 import io.ringtail.engine.sstable.Lookup;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class StoreResidence implements ResidentHost {
     @Override
     public boolean tryRead(Key key, Record into, boolean mayWait) {
         try {
-            Lookup lookup = session.get(key, into, mayWait);
+            Lookup lookup = mayWait ? session.get(key, into, true) : session.getAndMark(key, into, ValuePart.ALL);
             if (lookup == Lookup.MISSING) {
                 into.clear();
             }

@@ -17,6 +17,7 @@ import io.ringtail.engine.sstable.TablePrefetch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,8 @@ public final class StoreSession implements AutoCloseable {
 
     /** A batch of keys is prefetched from the tables if those before it have looked into so many tables. */
     private static final int TABLE_LOOKUPS_MIN = 2;
+    /** Each flush writes a copied value again. For a larger one that costs more than the lookups that it saves. */
+    private static final int COMPLETED_BYTES_MAX = 1 << 10;
 
     private final Memtables memtables;
     private final StoreWrites writes;
@@ -61,6 +64,7 @@ public final class StoreSession implements AutoCloseable {
     private final Record expiry = new Record();
     private final Record patchBase = new Record();
     private final Record patched = new Record();
+    private final Record completed = new Record();
     /** Made at the first use, because scans open many sessions and prefetch in none. */
     private @Nullable Prefetchers prefetchers;
 
@@ -71,6 +75,8 @@ public final class StoreSession implements AutoCloseable {
     private long refusedActor;
     /** Since the last {@link #prefetch}. Then the next keys are likely to be written, too. */
     private boolean hasWritten;
+    /** Whether the last lookup has found a record that can be marked as whole, and had to look at older ones too. */
+    private boolean wasActiveIncomplete;
 
     /** Each {@link #prefetch} halves it. A lookup that a filter ends counts too, because it misses the cache. */
     private long tableLookups;
@@ -225,24 +231,43 @@ public final class StoreSession implements AutoCloseable {
     }
 
     /**
-     * {@link #get} without waiting, for a node that changes its records by {@link #accept}, which does not know what
-     * they were made of. If the active memtable's header has in it all that older ones have, it is marked so. Then the
-     * next reads need no table.
+     * {@link #get} without waiting. If the active memtable has all that older memtables and tables have of the key,
+     * its record is marked as whole. Then the next reads need no table.
      */
     public Lookup getAndMark(Key key, Record into, ValuePart part) throws IOException {
-        MemtableHandle active = view().active;
+        return getAndMark(key, into, part, _ -> false);
+    }
+
+    /**
+     * The same, and a small value is copied to its expiry in the active memtable, so that this can be marked too.
+     *
+     * @param isKept whether a key is surely not being {@linkplain Store#discardNext discarded}, which a copy would
+     *     outlast. It is asked only before a copy
+     */
+    public Lookup getAndMark(Key key, Record into, ValuePart part, Predicate<Key> isKept) throws IOException {
+        View view = view();
+        wasActiveIncomplete = false;
         Lookup lookup = get(key, into, part, false);
-        if (lookup == Lookup.FOUND && !into.hasAll() && into.isCollection()
-                && writeLock.tryLock(Stripes.of(key))) {
-            try {
-                if (memtables.view().active == active && active.memtable.get(key, older) && older.covers(into)) {
-                    active.memtable.markHasAll(key);
-                }
-            } finally {
-                writeLock.unlock();
+        if (lookup != Lookup.FOUND || !wasActiveIncomplete) {
+            return lookup;
+        }
+        if (into.isCausal()) {
+            writes.markWhole(view, key, into, older);
+        } else if (isWorthCopying(into) && isKept.test(key)) {
+            // The caller may have asked for only a part of the value.
+            if (get(key, completed, false) == Lookup.FOUND) {
+                writes.complete(view, key, completed);
             }
         }
         return lookup;
+    }
+
+    /** Only writes replace a full memtable, so copies must not fill it. */
+    private boolean isWorthCopying(Record register) {
+        Memtable active = view().active.memtable;
+        return register.hasValue()
+                && register.wholeValueSize() <= COMPLETED_BYTES_MAX
+                && active.usedBytes() + Memtable.SMALL_SIZE_MAX <= active.capacityBytes();
     }
 
     /** @deprecated the name of {@link #getAndMark} in 0.3.0 */
@@ -258,7 +283,11 @@ public final class StoreSession implements AutoCloseable {
 
     private Lookup getUncleared(View view, Key key, Record into, ValuePart part, boolean mayBlock) throws IOException {
         boolean found = view.active.memtable.get(key, into, part);
-        return isSettled(found, into, view.olderMaxHlc) ? Lookup.FOUND : getOlder(view, key, into, found, part, mayBlock);
+        if (isSettled(found, into, view.olderMaxHlc)) {
+            return Lookup.FOUND;
+        }
+        wasActiveIncomplete = found && view.olderMaxHlc != 0 && into.size() <= Memtable.SMALL_SIZE_MAX;
+        return getOlder(view, key, into, found, part, mayBlock);
     }
 
     /**

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>A record is merged into a memtable before it is added to the log. So all that a memtable holds is in the log at or
- *       after the memtable's {@code logStart}, and the log before the oldest memtable's may go.
+ *       after the memtable's {@code logStart}, or is a {@linkplain #complete copy} of what older parts hold. The log
+ *       before the oldest memtable's may go.
  *   <li>A header is logged as a difference only from the last logged header of its key, and only if no restart entry lies
  *       between them. Each new memtable and each rewrite begins with a restart entry.
  * </ol>
@@ -125,6 +126,37 @@ final class StoreWrites {
     void acceptWhole(Key key, Record whole) {
         StoreWriter writer = writerOf(key);
         accepted(writer, memtables.putIntoMemtable(writer, key, whole, true), key, whole);
+    }
+
+    /**
+     * Marks the active memtable's record as whole if it has all that was just read of its key. Waits for no lock.
+     *
+     * @param view that was the newest before the read
+     */
+    void markWhole(View view, Key key, Record all, Record scratch) {
+        if (writeLock.tryLock(Stripes.of(key))) {
+            try {
+                Memtable active = view.active.memtable;
+                if (memtables.view() == view && active.get(key, scratch) && scratch.covers(all)) {
+                    active.markHasAll(key);
+                }
+            } finally {
+                writeLock.unlock();
+            }
+        }
+    }
+
+    /** The same for a register, which is merged in first. That adds nothing to the store, so it is not logged. */
+    void complete(View view, Key key, Record all) {
+        if (writeLock.tryLock(Stripes.of(key))) {
+            try {
+                if (memtables.view() == view) {
+                    memtables.active(writerOf(key)).complete(key, all);
+                }
+            } finally {
+                writeLock.unlock();
+            }
+        }
     }
 
     private void accepted(StoreWriter writer, MemtableWriter active, Key key, Record record) {

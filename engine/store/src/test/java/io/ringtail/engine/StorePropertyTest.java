@@ -191,6 +191,8 @@ class StorePropertyTest {
     private void assertOne(StoreSession session, Key key, Record record, String name, long seed, int step)
             throws IOException {
         key.set(name.charAt(0) - '0', name.getBytes(StandardCharsets.UTF_8));
+        // This may copy the value to its expiry, and no later read may tell.
+        Lookup ignored = session.getAndMark(key, record, ValuePart.NONE, _ -> true);
         boolean live = session.get(key, record, true) == Lookup.FOUND && record.isLive(100);
         byte[] expected = model.get(name);
         assertThat(live).as("seed %d step %d key %s", seed, step, name).isEqualTo(expected != null);

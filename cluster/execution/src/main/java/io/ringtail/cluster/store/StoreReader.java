@@ -59,22 +59,34 @@ public final class StoreReader {
 
     void read(Key key, Record into, ValuePart part) {
         checkWhole(key);
-        if (!tryRead(key, into, part, section.mayWait())) {
+        if (!(section.mayWait() ? tryRead(key, into, part, true) : tryReadAlone(key, into, part))) {
             throw Pause.WORKER.restart();
+        }
+    }
+
+    /** A node that is alone keeps all keys. */
+    private boolean tryReadAlone(Key key, Record into, ValuePart part) {
+        try {
+            return isRead(data.getAndMark(key, into, part, _ -> true), into);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     /** Returns false when it would have to wait for the disk, and may not. */
     public boolean tryRead(Key key, Record into, ValuePart part, boolean mayWait) {
         try {
-            Lookup lookup = data.get(key, into, part, mayWait);
-            if (lookup == Lookup.MISSING) {
-                into.clear();
-            }
-            return lookup != Lookup.COLD;
+            return isRead(data.get(key, into, part, mayWait), into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static boolean isRead(Lookup lookup, Record into) {
+        if (lookup == Lookup.MISSING) {
+            into.clear();
+        }
+        return lookup != Lookup.COLD;
     }
 
     /** Whether the store is known to hold no value at a key, expired or not, without a look at the disk. */

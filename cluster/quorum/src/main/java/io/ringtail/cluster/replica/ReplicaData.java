@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,8 @@ public final class ReplicaData implements AutoCloseable {
     private final Set<Flaw> flaws;
     private final Record held = new Record();
     private final Key digested = new Key();
+    /** A slot that is in sync is this node's own, so its keys are not being discarded. */
+    private final Predicate<Key> isInSync = this::isInSync;
 
     public ReplicaData(
             Store store, SettledTimes times, UnappliedKeys unapplied, Stamps stamps, SlotCounts counts, Set<Flaw> flaws) {
@@ -338,13 +341,17 @@ public final class ReplicaData implements AutoCloseable {
             if (MemberKeys.isDigest(key)) {
                 return readDigest(key, into);
             }
-            Lookup lookup = session.getAndMark(key, into, part);
+            Lookup lookup = session.getAndMark(key, into, part, isInSync);
             // To make a causal record hide what was cleared, all its elements would have to be decoded.
             boolean isAsHeld = !meetsOthers && lookup == Lookup.FOUND && into.isCausal();
             return (isAsHeld && !times.isForgotten(key, into)) || read(lookup, session, key, into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private boolean isInSync(Key key) {
+        return stamps.layout().of(key) instanceof SlotStamp stamp && stamp.readableCount() != SlotStamp.NOT_IN_SYNC;
     }
 
     /** {@link #read} of the versions: of the value {@code into} may have no more than the beginning. */

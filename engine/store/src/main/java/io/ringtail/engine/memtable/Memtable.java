@@ -83,8 +83,8 @@ public final class Memtable implements AutoCloseable {
     /** From this capacity on a cell has the form for large records. */
     static final int LARGE_CAPACITY = 4096;
 
-    /** The largest record that gets a small cell. */
-    static final int SMALL_SIZE_MAX = LARGE_CAPACITY - 4;
+    /** The largest record that gets a small cell. Only such a cell can be {@linkplain #markHasAll marked}. */
+    public static final int SMALL_SIZE_MAX = LARGE_CAPACITY - 4;
 
     static final int LARGE_ROOM = 8;
     static final int LARGE_SIZE = 12;
@@ -225,7 +225,10 @@ public final class Memtable implements AutoCloseable {
         return max;
     }
 
-    /** The smallest hybrid logical time in it, unsigned; all ones when empty. */
+    /**
+     * The smallest hybrid logical time in it, unsigned; all ones when empty. Values that were {@linkplain
+     * MemtableWriter#complete copied} here do not count.
+     */
     public long minHlc() {
         VarHandle.acquireFence();
         long min = -1;
@@ -639,11 +642,8 @@ public final class Memtable implements AutoCloseable {
         if (!isUnchanged(node, cell, sequence)) {
             return false;
         }
-        if (isCut) {
-            into.wrapPart(array, 0, copied, 0, size);
-        } else {
-            into.wrapOwn(array, 0, copied).hasAll((sizeAndFlag & HAS_ALL) != 0);
-        }
+        Record read = isCut ? into.wrapPart(array, 0, copied, 0, size) : into.wrapOwn(array, 0, copied);
+        read.hasAll((sizeAndFlag & HAS_ALL) != 0);
         return true;
     }
 

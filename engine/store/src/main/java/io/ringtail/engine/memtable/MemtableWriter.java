@@ -105,6 +105,25 @@ public final class MemtableWriter {
         return put(key, whole, true);
     }
 
+    /**
+     * Merges a register that has all that older memtables and tables hold of a key into the key's register, and marks
+     * that as whole. Does nothing if the key has no small register here, or if there is no room.
+     */
+    public void complete(Key key, Record all) {
+        long node = find(key);
+        long cell = node == 0 ? 0 : NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+        if (node == 0 || memtable.isLarge(cell)) {
+            return;
+        }
+        memtable.load(node, existing, ValuePart.ALL);
+        if (!existing.isCausal() && !all.isCausal()) {
+            // Compaction sees the original. With the time of the copy, no expiry since then would count as final.
+            long ownMinHlc = minHlc;
+            boolean ignored = store(node, cell, existing.merge(all), HAS_ALL);
+            minHlc = ownMinHlc;
+        }
+    }
+
     private boolean put(Key key, Record incoming, boolean isWhole) {
         long node = find(key);
         if (node != 0) {
