@@ -75,7 +75,7 @@ public final class StoreSession implements AutoCloseable {
     private long refusedActor;
     /** Since the last {@link #prefetch}. Then the next keys are likely to be written, too. */
     private boolean hasWritten;
-    /** Whether the last lookup has found a record that can be marked as whole, and had to look at older ones too. */
+    /** Whether the last lookup has found a small record in the active memtable, and had to read older parts too. */
     private boolean wasActiveIncomplete;
 
     /** Each {@link #prefetch} halves it. A lookup that a filter ends counts too, because it misses the cache. */
@@ -232,7 +232,7 @@ public final class StoreSession implements AutoCloseable {
 
     /**
      * {@link #get} without waiting. If the active memtable has all that older memtables and tables have of the key,
-     * its record is marked as whole. Then the next reads need no table.
+     * its record is marked as complete. Then the next reads need no table.
      */
     public Lookup getAndMark(Key key, Record into, ValuePart part) throws IOException {
         return getAndMark(key, into, part, _ -> false);
@@ -241,8 +241,8 @@ public final class StoreSession implements AutoCloseable {
     /**
      * The same, and a small value is copied to its expiry in the active memtable, so that this can be marked too.
      *
-     * @param isKept whether a key is surely not being {@linkplain Store#discardNext discarded}, which a copy would
-     *     outlast. It is asked only before a copy
+     * @param isKept is asked before a copy, and has to refuse keys that may be
+     *     {@linkplain Store#discardNext discarded}. A discard would miss the copy
      */
     public Lookup getAndMark(Key key, Record into, ValuePart part, Predicate<Key> isKept) throws IOException {
         View view = view();
@@ -252,20 +252,24 @@ public final class StoreSession implements AutoCloseable {
             return lookup;
         }
         if (into.isCausal()) {
-            writes.markWhole(view, key, into, older);
-        } else if (isWorthCopying(into) && isKept.test(key)) {
+            writes.markComplete(view, key, into, older);
+        } else if (mayCopy(into) && isKept.test(key)) {
             // The caller may have asked for only a part of the value.
-            if (get(key, completed, false) == Lookup.FOUND) {
+            if (get(key, completed, false) == Lookup.FOUND && mayCopy(completed)) {
                 writes.complete(view, key, completed);
             }
         }
         return lookup;
     }
 
-    /** Only writes replace a full memtable, so copies must not fill it. */
-    private boolean isWorthCopying(Record register) {
+    /**
+     * A tombstone is not copied, because a flush counts on those of later memtables {@linkplain View#deletedAfter being
+     * logged}. Only a write replaces a full memtable, so copies must not fill it.
+     */
+    private boolean mayCopy(Record register) {
         Memtable active = view().active.memtable;
         return register.hasValue()
+                && !register.isTombstone()
                 && register.wholeValueSize() <= COMPLETED_BYTES_MAX
                 && active.usedBytes() + Memtable.SMALL_SIZE_MAX <= active.capacityBytes();
     }

@@ -92,6 +92,11 @@ final class StoreWriters implements AutoCloseable {
         return mine.writer;
     }
 
+    /** For a change of the memtable that adds nothing to the log, so that no append waits for it. */
+    StoreWriter unlogged() {
+        return lock.holdsWhole() ? ofWhole : own().writer;
+    }
+
     /** About how many bytes wait for an append. The caller holds the lock. */
     int pendingBytes() {
         if (lock.holdsWhole()) {

@@ -129,11 +129,11 @@ final class StoreWrites {
     }
 
     /**
-     * Marks the active memtable's record as whole if it has all that was just read of its key. Waits for no lock.
+     * Marks the active memtable's record as complete if it has all that was just read of its key. Waits for no lock.
      *
      * @param view that was the newest before the read
      */
-    void markWhole(View view, Key key, Record all, Record scratch) {
+    void markComplete(View view, Key key, Record all, Record scratch) {
         if (writeLock.tryLock(Stripes.of(key))) {
             try {
                 Memtable active = view.active.memtable;
@@ -151,7 +151,7 @@ final class StoreWrites {
         if (writeLock.tryLock(Stripes.of(key))) {
             try {
                 if (memtables.view() == view) {
-                    memtables.active(writerOf(key)).complete(key, all);
+                    memtables.active(log.writers().unlogged()).complete(key, all);
                 }
             } finally {
                 writeLock.unlock();

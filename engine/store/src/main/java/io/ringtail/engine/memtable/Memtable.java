@@ -200,7 +200,7 @@ public final class Memtable implements AutoCloseable {
 
     /** About how many entries are elements of collections that have tens of thousands here. Until it is sealed. */
     public int deepEntryCount() {
-        return Arrays.stream(writers).mapToInt(each -> each.deepEntryCount).sum();
+        return Arrays.stream(writers).mapToInt(each -> each.keys.deepEntryCount).sum();
     }
 
     /** About how many of the used bytes were left by records that have shrunk or been deleted. */

@@ -8,10 +8,7 @@ import static io.ringtail.engine.memtable.Memtable.HAS_ALL;
 import static io.ringtail.engine.memtable.Memtable.LARGE_BODY;
 import static io.ringtail.engine.memtable.Memtable.LARGE_CAPACITY;
 import static io.ringtail.engine.memtable.Memtable.SMALL_SIZE_MAX;
-import static io.ringtail.engine.memtable.Memtable.nestNameOffset;
-import static io.ringtail.engine.memtable.Memtable.nestNameSize;
 import static io.ringtail.engine.memtable.Memtable.spareFor;
-import static io.ringtail.engine.memtable.Memtable.tableNameSize;
 
 import io.ringtail.engine.io.Region;
 import io.ringtail.engine.memtable.Memtable.Outcome;
@@ -34,10 +31,12 @@ public final class MemtableWriter {
 
     /** About what a deleted key takes with its node. */
     private static final int TOMBSTONE_BYTES = 64;
+    /** Later than any hybrid time, which is unsigned. */
+    private static final long NO_TIME = -1;
 
     // Other threads read these through a fence.
     long maxHlc;
-    long minHlc = -1L;
+    long minHlc = NO_TIME;
     int entryCount;
 
     /** Those outside of free cells. */
@@ -46,14 +45,12 @@ public final class MemtableWriter {
     private final Memtable memtable;
     private final Region region;
     private final NodeIndex index;
-    private final NodeWriter nodes;
+    final KeyNodes keys;
     private final CellWriter cells;
     private final long limitBytes;
     private final Record existing = new Record();
     private final byte[] base = new byte[LARGE_CAPACITY];
     private int baseSize;
-    int deepEntryCount;
-    private long nestFound;
     private long refusedHlc;
     private long refusedActor;
 
@@ -67,7 +64,8 @@ public final class MemtableWriter {
         this.memtable = memtable;
         region = memtable.region;
         index = memtable.index;
-        nodes = new NodeWriter(region, index, isAlone);
+        NodeWriter nodes = new NodeWriter(region, index, isAlone);
+        keys = new KeyNodes(region, index, nodes);
         cells = new CellWriter(memtable, nodes);
         limitBytes = isAlone ? memtable.capacityBytes() : region.size();
     }
@@ -107,29 +105,27 @@ public final class MemtableWriter {
 
     /**
      * Merges a register that has all that older memtables and tables hold of a key into the key's register, and marks
-     * that as whole. Does nothing if the key has no small register here, or if there is no room.
+     * that as complete. Does nothing if the key has no small register here, or if there is no room.
      */
     public void complete(Key key, Record all) {
-        long node = find(key);
+        long node = keys.find(key);
         long cell = node == 0 ? 0 : NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
         if (node == 0 || memtable.isLarge(cell)) {
             return;
         }
         memtable.load(node, existing, ValuePart.ALL);
         if (!existing.isCausal() && !all.isCausal()) {
-            // Compaction sees the original. With the time of the copy, no expiry since then would count as final.
-            long ownMinHlc = minHlc;
-            boolean ignored = store(node, cell, existing.merge(all), HAS_ALL);
-            minHlc = ownMinHlc;
+            // An older part still holds the value. If its time counted here, compaction would purge nothing that has
+            // expired since then.
+            boolean ignored = store(node, cell, existing.merge(all), HAS_ALL, NO_TIME);
         }
     }
 
     private boolean put(Key key, Record incoming, boolean isWhole) {
-        long node = find(key);
+        long node = keys.find(key);
         if (node != 0) {
-            return isWhole
-                    ? store(node, NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)), incoming, HAS_ALL)
-                    : mergeAt(node, incoming);
+            long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+            return isWhole ? store(node, cell, incoming, HAS_ALL, incoming.minHlc()) : mergeAt(node, cell, incoming);
         }
         if (!hasRoom(key.size(), incoming.size())) {
             return false;
@@ -173,7 +169,7 @@ public final class MemtableWriter {
      */
     public boolean mergeGrowing(Key key, Record incoming) {
         int spare = spareFor(incoming.valueSize());
-        long node = find(key);
+        long node = keys.find(key);
         if (node != 0 || !hasRoom(key.size(), incoming.size() + (long) spare)) {
             return put(key, incoming, false);
         }
@@ -196,7 +192,7 @@ public final class MemtableWriter {
      * zeros before the patch. False when there would be more
      */
     public boolean patch(Key key, ValuePatch patch, int copiedMax) {
-        long node = find(key);
+        long node = keys.find(key);
         if (node == 0) {
             return false;
         }
@@ -255,7 +251,7 @@ public final class MemtableWriter {
      */
     public boolean patch(Key key, ValuePatch patch, Room room) {
         int after = patch.sizeAfter(room.valueSize);
-        long node = find(key);
+        long node = keys.find(key);
         if (after > room.capacity || node == 0 && !hasRoom(key.size(), 0)) {
             return false;
         }
@@ -273,7 +269,7 @@ public final class MemtableWriter {
      * @return false, and nothing done, when a part of what the key holds is later, or there is no room for the key
      */
     public boolean merge(Key key, Record header, Room room) {
-        long node = find(key);
+        long node = keys.find(key);
         boolean canBe = node == 0
                 ? hasRoom(key.size(), 0)
                 : cells.supersedes(header, NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD)));
@@ -290,7 +286,7 @@ public final class MemtableWriter {
     private void publish(Key key, long node, Room room) {
         deadBytes += cells.unusedBytes(room.cell);
         if (node == 0) {
-            link(makeNode(key), room.cell);
+            link(keys.make(key), room.cell);
         } else {
             region.putIntRelease(node + NodeIndex.RECORD, NodeIndex.units(room.cell));
         }
@@ -301,7 +297,7 @@ public final class MemtableWriter {
      * has it, in one probe. When it does, {@link #refusedHlc} and {@link #refusedActor} say by which version.
      */
     public Outcome accept(Key key, Record incoming) {
-        long node = find(key);
+        long node = keys.find(key);
         if (node != 0) {
             return acceptAt(node, incoming);
         }
@@ -336,39 +332,16 @@ public final class MemtableWriter {
         if (existing.covers(incoming)) {
             return hidden ? Outcome.REFUSED : Outcome.UNCHANGED;
         }
-        if (!store(node, cell, existing.merge(incoming))) {
+        if (!storeMerge(node, cell, incoming)) {
             return Outcome.NO_ROOM;
         }
         return hidden ? Outcome.REFUSED_MERGED : Outcome.MERGED;
     }
 
-    /** The node of a key, or 0; for the writer, who may {@link #insert} it then. */
-    private long find(Key key) {
-        long node = nodes.find(
-                index.tableSlot(key.token()),
-                index.tableBits(),
-                key.token(),
-                key.bytes(),
-                Key.DATABASE_OFFSET,
-                tableNameSize(key));
-        nestFound = node;
-        return node != 0 && key.hasSubkey() ? findInNest(node, key) : node;
-    }
-
-    private long findInNest(long nest, Key key) {
-        return nodes.find(
-                nest + NodeIndex.RECORD,
-                NodeIndex.NEST_BITS,
-                key.subkeyPlace(),
-                key.bytes(),
-                nestNameOffset(key),
-                nestNameSize(key));
-    }
-
     /** Puts in what was just looked for in vain. */
     private void insert(Key key, Record incoming, int spare, int hasAll) {
         noteHlc(incoming);
-        long node = makeNode(key);
+        long node = keys.make(key);
         baseSize = 0;
         wroteMerged = false;
         writtenCell = cells.newCell(incoming, incoming.size(), spare, hasAll);
@@ -381,37 +354,16 @@ public final class MemtableWriter {
         if (!memtable.hasEntries) {
             memtable.hasEntries = true;
         }
-        nodes.link(node);
+        keys.link(node);
         entryCount++;
     }
 
-    private long makeNode(Key key) {
-        long place = key.token();
-        int offset = Key.DATABASE_OFFSET;
-        int size = tableNameSize(key);
-        if (key.hasSubkey()) {
-            if (nestFound == 0) {
-                long nest = nodes.make(place, key.bytes(), offset, size, true);
-                region.putInt(nest + NodeIndex.RECORD, 0);
-                nodes.link(nest);
-                long none = findInNest(nest, key);
-                assert none == 0 : none;
-            }
-            deepEntryCount += nodes.wasDeep() ? 1 : 0;
-            place = key.subkeyPlace();
-            offset = nestNameOffset(key);
-            size = nestNameSize(key);
-        }
-        return nodes.make(place, key.bytes(), offset, size, false);
-    }
-
-    private boolean mergeAt(long node, Record incoming) {
-        long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
+    private boolean mergeAt(long node, long cell, Record incoming) {
         if (cells.supersedes(incoming, cell)) {
             return store(node, cell, incoming);
         }
         loadToMerge(node, cell, incoming);
-        return store(node, cell, existing.merge(incoming));
+        return storeMerge(node, cell, incoming);
     }
 
     /**
@@ -433,11 +385,23 @@ public final class MemtableWriter {
     }
 
     private boolean store(long node, long cell, Record record) {
-        // What it had all of it still has.
-        return store(node, cell, record, region.getInt(cell + CELL_SHAPE) & HAS_ALL);
+        return store(node, cell, record, markOf(cell), record.minHlc());
     }
 
-    private boolean store(long node, long cell, Record record, int hasAll) {
+    /** The time of an {@link #existing} register is not counted again, because its value may be a copy. */
+    private boolean storeMerge(long node, long cell, Record incoming) {
+        Record merged = existing.merge(incoming);
+        boolean isOlder = !merged.isCausal() && Long.compareUnsigned(merged.minHlc(), incoming.minHlc()) < 0;
+        return store(node, cell, merged, markOf(cell), isOlder ? incoming.minHlc() : merged.minHlc());
+    }
+
+    /** A record that had all of its key still has all after a merge. */
+    private int markOf(long cell) {
+        return region.getInt(cell + CELL_SHAPE) & HAS_ALL;
+    }
+
+    /** @param addedMinHlc the earliest time of what the record adds to the store */
+    private boolean store(long node, long cell, Record record, int hasAll, long addedMinHlc) {
         int size = record.size();
         int capacity = memtable.capacity(cell);
         boolean isLarge = capacity >= LARGE_CAPACITY;
@@ -457,7 +421,7 @@ public final class MemtableWriter {
         if (!inPlace && !hasRoom(0, size + spare)) {
             return false;
         }
-        noteHlc(record);
+        noteHlc(addedMinHlc, record.maxHlc());
         deadBytes += addedTombstones(cell, record) * TOMBSTONE_BYTES - cells.unusedBytes(cell);
         baseSize = !isLarge && record.isCausal() && memtable.isBase(cell) ? memtable.copySmall(cell, base) : 0;
         wroteMerged = record == existing;
@@ -497,8 +461,10 @@ public final class MemtableWriter {
     }
 
     private void noteHlc(Record record) {
-        long max = record.maxHlc();
-        long min = record.minHlc();
+        noteHlc(record.minHlc(), record.maxHlc());
+    }
+
+    private void noteHlc(long min, long max) {
         if (Long.compareUnsigned(max, maxHlc) > 0) {
             maxHlc = max;
         }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A read that has found a key in the active memtable and in tables spares the next reads those tables. */
-class WholeRecordTest {
+class CompleteRecordTest {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final StoreOptions options = StoreOptions.of(Path.of("/store"))
@@ -94,7 +94,7 @@ class WholeRecordTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aHeaderIsWholeOnlyIfItHasAllThatTheTablesHave(boolean isMadeOfTheOlder) throws IOException {
+    void aHeaderIsCompleteOnlyIfItHasAllThatTheTablesHave(boolean isMadeOfTheOlder) throws IOException {
         Record first = withField(new Record(), 1, 1);
         accept(key, first);
         store.flush();
@@ -108,7 +108,7 @@ class WholeRecordTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anElementIsWholeOnlyIfItHasAllThatTheTablesHave(boolean isMadeOfTheOlder) throws IOException {
+    void anElementIsCompleteOnlyIfItHasAllThatTheTablesHave(boolean isMadeOfTheOlder) throws IOException {
         Key element = MemberKeys.set(new Key(), key, CollectionType.HASH.id(), new byte[] {2}, 0, 1);
         Record first = new Record().addSibling(1, 1, null, value(1), 0, 1, 0);
         accept(element, first);
@@ -149,7 +149,7 @@ class WholeRecordTest {
     }
 
     @Test
-    void aCopyIsNotLoggedAndKeepsNoExpiryFromBecomingFinal() throws IOException {
+    void aCopyIsNotLogged() throws IOException {
         slideExpiry(100);
         long logged = store.append();
 
@@ -157,11 +157,41 @@ class WholeRecordTest {
 
         assertThat(read(key).hasAll()).isTrue();
         assertThat(store.append()).isEqualTo(logged);
-        assertThat(store.parts().memtables.view().active.memtable.minHlc()).isEqualTo(30);
         close();
         open();
         assertThat(read(key).value()).isEqualTo(value(100));
         assertThat(read(key).expireAtMillis()).isEqualTo(NEVER - 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theAgeOfACopyKeepsNoExpiryFromBecomingFinal(boolean isAccepted) throws IOException {
+        slideExpiry(100);
+        Record next = new Record().setExpiry(40, 1, NEVER);
+
+        readAndMark(key, true);
+        if (isAccepted) {
+            accept(key, next);
+        } else {
+            store.writeLock().runLocked(() -> session.merge(key, next));
+        }
+
+        assertThat(read(key).hasAll()).isTrue();
+        assertThat(store.parts().memtables.view().active.memtable.minHlc()).isEqualTo(30);
+    }
+
+    @Test
+    void aTombstoneIsNotCopied() throws IOException {
+        accept(key, new Record().setValue(10, 1, 0, value(9), 0, 9));
+        store.flush();
+        accept(key, new Record().setTombstone(20, 1));
+        store.flush();
+        accept(key, new Record().setExpiry(30, 1, NEVER));
+
+        readAndMark(key, true);
+
+        assertThat(read(key).isTombstone()).isTrue();
+        assertThat(read(key).hasAll()).isFalse();
     }
 
     @Test
