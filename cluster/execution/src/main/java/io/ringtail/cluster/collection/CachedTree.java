@@ -131,11 +131,6 @@ final class CachedTree extends DeferredChange {
         return isThere ? header.expireAtMillis() : 0;
     }
 
-    /** Whether the tree that has just been opened is the root in the store, without a merge or a staged change. */
-    boolean isAsStored() {
-        return !tree.isChanged() && !overlay.changes().touch(key);
-    }
-
     /** Whether the key that was opened only names the tree's inode. No tree is open then. */
     boolean isPointer() {
         return kept.pointsTo(type);
@@ -220,7 +215,7 @@ final class CachedTree extends DeferredChange {
         ByteBuffer sole = header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)
                 ? ByteBuffer.wrap(roots.valueArray(), roots.valueOffset(), roots.valueSize())
                 : null;
-        if (sole != null && (!Chain.isIn(sole) || isFinished(ChainReader.chainOf(sole)))) {
+        if (sole != null && (!Chain.isIn(sole) || ChainReader.chainOf(sole).isFinished())) {
             ByteBuffer root = Chain.innerRoot(sole);
             tree.open(root.array(), root.position(), root.remaining());
         } else {
@@ -229,10 +224,6 @@ final class CachedTree extends DeferredChange {
         if (tree.isChanged() && !changes && !header.hasEnds()) {
             mergedHeader = Arrays.copyOf(header.encoded(), header.size());
         }
-    }
-
-    private static boolean isFinished(Chain chain) {
-        return chain.isEmpty() && chain.freeing() == null;
     }
 
     /** A list that is gone has been dealt with by another root. */

@@ -12,61 +12,93 @@ import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.Witnesses;
 import io.ringtail.engine.resident.ResidentSession;
 import io.ringtail.engine.resident.TreeHandle;
+import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.PageReader;
+import io.ringtail.engine.tree.ResidentCursor;
 import io.ringtail.engine.tree.Tree;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resident tree of one key on a node alone, as a command uses it through an {@link OpenTree}. Reused; confined to its thread.
+ * The resident tree of one key, as a command uses it through an {@link OpenTree}. The command changes it in place, and
+ * makes a delta. A single node only logs that delta, so its resident is ahead of the header. A cluster appends the
+ * delta to a {@link RecordedChain}. Reused; confined to its thread.
  *
- * <p>Only event loops use resident trees, because they hold the write lock meanwhile. Any other
- * command has the tree written back, and uses its records through a {@link CachedTree}.
+ * <p>Only event loops use residents, because they hold the write lock meanwhile. Any other command, and any write
+ * without a leader, uses the records through a {@link CachedTree}.
  */
-final class InPlaceTree implements ResidentUse {
+final class InPlaceTree implements PageReader, ResidentCursor.Meter {
     /** A queue that is nearly empty is deleted and made anew all the time. Its header is all there is to change. */
     private static final int COUNT_MIN = 4;
 
+    /** What a command of a cluster reads of one tree before it leaves the event loop. */
+    private static final int LOOP_BYTES_MAX = 1 << 20;
+
     private final DataView data;
-    private final NodeCollections node;
+    private final CollectionView elements;
     private final Overlay overlay;
     private final CriticalSection section;
     private final ResidentSession residents;
     private final CollectionType type;
-    private final TreeHandle handle;
     private final Key key = new Key();
     private final Record staged = new Record();
+    private final TreePages pages;
+    private final TreeHandle handle;
+    private final ChainedHeader header;
+    private final RecordedChain chain;
 
-    /** The version of the command's changes. */
+    /** The version of the command's changes; 0 if it only reads. */
     private long hlc;
+
+    private long readBytes;
 
     InPlaceTree(DataView data, CollectionView elements, CollectionType type) {
         this.data = data;
-        this.node = elements.node;
+        this.elements = elements;
         this.overlay = elements.overlay;
         this.section = overlay.section();
         this.residents = overlay.residents();
         this.type = type;
-        this.handle = new TreeHandle(residents);
+        this.pages = new TreePages(elements, key, type);
+        this.handle = new TreeHandle(residents, this, this);
+        this.header = new ChainedHeader(type);
+        this.chain = new RecordedChain(data, elements, header, pages);
     }
 
-    @Override
-    public Key key() {
+    Key key() {
         return key;
     }
 
-    @Override
-    public long endMillis() {
+    /** When the collection expires; 0 is never. */
+    long endMillis() {
         return handle.endMillis();
     }
 
-    /** Returns null if the command has to use the key's records. They have all changes then. */
+    // ---- opening
+
+    /**
+     * Goes on with a resident that is known to be current, without a read of the header. That is any resident of a
+     * single node, and in a cluster one that an earlier command of the group has changed.
+     *
+     * @return null if the command has to read the header. The records of the key have all changes then, unless {@link
+     *     #open} finds the resident
+     */
     @Nullable
-    Tree open(Key of, boolean changes) {
-        if (!overlay.isAlone()) {
+    Tree resume(Key of, boolean changes) {
+        if (!(overlay.isAlone() ? findLogged(of) : chain.resume(of, handle))) {
             return null;
         }
+        if (!changes) {
+            data.countHit();
+        }
+        return use(of, changes ? CausalWrites.tick(elements.node.clock, section.nowMillis(), handle.latestHlc()) : 0);
+    }
+
+    private boolean findLogged(Key of) {
+        overlay.saveDeferred(of);
         if (!overlay.mayUseResidents()) {
             writeBack(of);
-            return null;
+            return false;
         }
         boolean isStaged = overlay.changes().touch(of);
         if (isStaged) {
@@ -74,15 +106,12 @@ final class InPlaceTree implements ResidentUse {
         }
         if (!handle.find(of, type, isStaged ? staged : null)
                 || (handle.endMillis() != 0 && handle.endMillis() <= section.nowMillis())) {
-            return null;
+            return false;
         }
         if (Witnesses.ARE_ON) {
             handle.witness();
         }
-        if (!changes) {
-            data.countHit();
-        }
-        return use(of, changes);
+        return true;
     }
 
     private void writeBack(Key of) {
@@ -92,26 +121,35 @@ final class InPlaceTree implements ResidentUse {
         overlay.writeBack(of);
     }
 
-    /** Makes a tree resident that a command has just opened from its records, if that pays. Returns null if not. */
+    /** Opens the tree whose header a command has just found. Returns null if the command has to use the pages. */
     @Nullable
-    Tree admit(CachedTree opened, boolean changes) {
-        Tree stored = opened.tree();
-        boolean pays = stored.hasPages() || (changes && stored.count() >= COUNT_MIN);
-        return pays
-                        && overlay.isAlone()
-                        && overlay.mayUseResidents()
-                        && opened.isAsStored()
-                        && handle.admit(opened.key(), opened.header())
-                ? use(opened.key(), changes)
-                : null;
+    Tree open(CachedTree found, boolean changes) {
+        if (!overlay.mayUseResidents()
+                || (changes && !overlay.commit().isAtomic())
+                || !header.read(found.header(), data.nowMillis())) {
+            return null;
+        }
+        boolean isHeld = overlay.isAlone() ? admitLogged(found, changes) : chain.open(found, changes, handle);
+        return isHeld ? use(found.key(), changes ? found.hlc() : 0) : null;
     }
 
-    private @Nullable Tree use(Key of, boolean changes) {
+    /** A chain that a single node has restored from a cluster becomes pages with the tree's first change. */
+    private boolean admitLogged(CachedTree found, boolean changes) {
+        return (header.head().height() > 0 || (changes && header.head().hasEntries(COUNT_MIN)))
+                && header.chain().isFinished()
+                && !header.head().hasVoid(found.voids())
+                && !overlay.changes().touch(found.key())
+                && handle.admit(found.key(), found.header());
+    }
+
+    private @Nullable Tree use(Key of, long changeHlc) {
         key.setEncoded(of.bytes(), 0, of.size());
-        if (!changes) {
+        readBytes = 0;
+        hlc = changeHlc;
+        if (hlc == 0) {
             return handle.read();
         }
-        if (!handle.takesChangesBy(node.store.actor())) {
+        if (overlay.isAlone() && !handle.takesChangesBy(elements.node.store.actor())) {
             if (residents.hasMuchToWriteBack(of)) {
                 // A worker writes the tree back in steps, while other commands go on.
                 section.checkMayWait();
@@ -120,21 +158,68 @@ final class InPlaceTree implements ResidentUse {
             residents.writeBack(of, false);
             return null;
         }
-        hlc = CausalWrites.tick(node.clock, section.nowMillis(), handle.latestHlc());
-        if (handle.endMillis() != 0 && HybridLogicalClock.millis(hlc) >= handle.endMillis()) {
+        if (overlay.isAlone() && endMillis() != 0 && HybridLogicalClock.millis(hlc) >= endMillis()) {
             // The hybrid time is ahead of the clock. The header has to say that the expiry ends this change too.
             section.checkMayWait();
         }
         return handle.change(hlc);
     }
 
+    // ---- what the resident asks for
+
     @Override
-    public boolean commit(boolean isEmptied) {
-        boolean isChanged = isEmptied || handle.latestHlc() == hlc;
-        overlay.changedInPlace(key);
-        if (isEmptied) {
-            data.delete(key, null);
+    public ByteBuffer read(PageId id) {
+        ByteBuffer page = pages.read(id);
+        if (overlay.isAlone()) {
+            residents.spends(page.remaining());
         }
-        return isChanged;
+        return page;
+    }
+
+    /** A write of a cluster cannot go to a worker, so it writes pages if its delta would be too large. */
+    @Override
+    public void spends(int bytes) {
+        if (overlay.isAlone()) {
+            residents.spends(bytes);
+            return;
+        }
+        if (readBytes > LOOP_BYTES_MAX) {
+            elements.pages.readsMuch();
+        }
+        readBytes += bytes;
+        chain.checkSize(handle.draft());
+    }
+
+    @Override
+    public void addsValue(int size) {
+        if (overlay.isAlone()) {
+            residents.addsValue(size);
+        }
+    }
+
+    // ---- changing
+
+    /** Makes the command's changes count, and returns whether there are any. An emptied collection is deleted. */
+    boolean commit(boolean isEmptied) {
+        if (isEmptied) {
+            overlay.changedInPlace(key);
+            data.delete(key, null);
+            return true;
+        }
+        if (hlc == 0 || !handle.isChangedAt(hlc)) {
+            return false;
+        }
+        if (overlay.isAlone()) {
+            overlay.changedInPlace(key);
+        } else {
+            chain.append(hlc, handle);
+            hlc = 0;
+        }
+        return true;
+    }
+
+    /** See {@link ChainCheckpoints#step}. The tree was opened for a change. A single node has no steps to take. */
+    boolean checkpoint(long markHlc) {
+        return !overlay.isAlone() && chain.checkpoint(hlc, markHlc);
     }
 }

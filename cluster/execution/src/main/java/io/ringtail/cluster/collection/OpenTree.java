@@ -50,10 +50,6 @@ public abstract class OpenTree {
     private CachedTree current;
 
     private final InPlaceTree inPlace;
-    private final ChainedTree chained;
-
-    /** One of these two while {@link #tree} is not that of {@link #current}. */
-    private ResidentUse resident;
 
     private final Pointer pointer;
 
@@ -69,8 +65,6 @@ public abstract class OpenTree {
         this.type = type;
         this.rule = rule;
         inPlace = new InPlaceTree(data, elements, type);
-        chained = new ChainedTree(data, elements, type);
-        resident = inPlace;
         pointer = new Pointer(data, elements);
         current = new CachedTree(data, elements, type, rule);
         current.retain();
@@ -110,25 +104,20 @@ public abstract class OpenTree {
             return OpenCollection.Found.COLLECTION;
         }
         boolean changes = purpose != Purpose.READ;
-        if (purpose != Purpose.REPLACE && show(chained, chained.resume(of, changes))) {
+        if (purpose != Purpose.REPLACE && showResident(inPlace.resume(of, changes))) {
             return OpenCollection.Found.COLLECTION;
         }
         overlay.saveDeferred(of);
-        if (purpose != Purpose.REPLACE && show(inPlace, inPlace.open(of, changes))) {
-            return OpenCollection.Found.COLLECTION;
-        }
         OpenCollection.Found found = show(freeTree(of)).find(of, changes, purpose == Purpose.REPLACE);
-        if (found == OpenCollection.Found.COLLECTION && !show(chained, chained.open(current, changes))) {
+        if (found == OpenCollection.Found.COLLECTION && !showResident(inPlace.open(current, changes))) {
             current.open(changes);
-            boolean ignored = show(inPlace, inPlace.admit(current, changes));
         }
         return found;
     }
 
     /** Returns whether there is a resident tree to show. */
-    private boolean show(ResidentUse use, @Nullable Tree opened) {
+    private boolean showResident(@Nullable Tree opened) {
         if (opened != null) {
-            resident = use;
             tree = opened;
         }
         return opened != null;
@@ -183,16 +172,16 @@ public abstract class OpenTree {
     }
 
     private boolean commitStored(boolean isEmptied) {
-        return isResident() ? resident.commit(isEmptied) : current.commit(mayBeEmpty());
+        return isResident() ? inPlace.commit(isEmptied) : current.commit(mayBeEmpty());
     }
 
     private Key storedKey() {
-        return isResident() ? resident.key() : current.key();
+        return isResident() ? inPlace.key() : current.key();
     }
 
     /** Copies the tree to a new inode, and shows that. The pointer will take the place of the old tree. */
     private void moveToInode() {
-        long endMillis = !wasFound ? 0 : isResident() ? resident.endMillis() : current.endMillis();
+        long endMillis = !wasFound ? 0 : isResident() ? inPlace.endMillis() : current.endMillis();
         Key inode = pointer.allocate(storedKey(), type, endMillis);
         CachedTree copy = new CachedTree(data, elements, type, rule);
         OpenCollection.Found ignored = copy.find(inode, true, true);
@@ -211,7 +200,7 @@ public abstract class OpenTree {
             return false;
         }
         if (isResident()) {
-            return resident == chained && chained.checkpoint(markHlc);
+            return inPlace.checkpoint(markHlc);
         }
         boolean ignored = (tree.count() > 0 || mayBeEmpty()) && current.commit(mayBeEmpty());
         return false;
@@ -252,7 +241,7 @@ public abstract class OpenTree {
         }
         long entryBytes = samples == 0 ? 0 : bytes / samples * tree.count();
         return isResident()
-                ? resident.key().size() + entryBytes
+                ? inPlace.key().size() + entryBytes
                 : current.key().size() + Math.max(current.header().size(), entryBytes);
     }
 

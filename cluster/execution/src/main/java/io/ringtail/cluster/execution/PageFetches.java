@@ -12,6 +12,7 @@ import io.ringtail.cluster.view.Reroute;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
@@ -97,10 +98,9 @@ final class PageFetches implements PageSource {
                 && !(context.overlay.isAlone() && context.section.isHeld())) {
             return Pause.LATER.restart();
         }
-        return new QuorumException(
-                context.overlay.isAlone()
-                        ? "ERR a part of this key's value is missing from the store"
-                        : "NOREPLICAS none of the replicas that answer has a part of this key's value");
+        return context.overlay.isAlone()
+                ? new UncheckedIOException(new IOException("a part of this key's value is missing from the store"))
+                : new QuorumException("NOREPLICAS none of the replicas that answer has a part of this key's value");
     }
 
     @Override

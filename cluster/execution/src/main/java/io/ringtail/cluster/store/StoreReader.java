@@ -31,8 +31,7 @@ public final class StoreReader {
 
     public StoreReader(StoreSession data, Residents all, Spills spills, CriticalSection section) {
         this.spills = spills;
-        this.residents =
-                new ResidentSession(all, (key, into, wait) -> tryRead(key, into, ValuePart.ALL, wait), section);
+        this.residents = new ResidentSession(all, section);
         this.data = data;
         this.section = section;
     }

@@ -102,6 +102,11 @@ public record Chain(
         return !head.isAfter(mark);
     }
 
+    /** Whether the pages have all changes, and no old page is left to free. */
+    public boolean isFinished() {
+        return isEmpty() && freeing() == null;
+    }
+
     /** What the next delta follows: the head, or the mark of an empty chain. */
     public Link tip() {
         return isEmpty() ? mark : head;

@@ -7,19 +7,17 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.tree.ChainReplay;
-import io.ringtail.engine.tree.DeltaDraft;
 import io.ringtail.engine.tree.PageReader;
-import io.ringtail.engine.tree.ResidentCursor;
 import io.ringtail.engine.tree.ResidentTree;
-import io.ringtail.engine.tree.Tree;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's hold on one {@link KeptChain}. It is valid until its session {@linkplain ResidentSession#end ends}.
- * Reused; confined to its thread.
+ * Finds the {@link KeptChain} of a key, and brings it to the header that a command has read. The command then uses it
+ * through a {@link TreeHandle}. It is valid until its session {@linkplain ResidentSession#end ends}. Reused;
+ * confined to its thread.
  */
 public final class ChainHandle {
     /** How a resident stands to the header that a command has read. */
@@ -34,14 +32,12 @@ public final class ChainHandle {
 
     private final ResidentSession session;
     private final PageReader pages;
-    private final ResidentCursor<Resident> cursor;
     private @Nullable ResidentStripe stripe;
     private @Nullable KeptChain kept;
 
-    public ChainHandle(ResidentSession session, PageReader pages, ResidentCursor.Meter meter) {
+    public ChainHandle(ResidentSession session, PageReader pages) {
         this.session = session;
         this.pages = pages;
-        this.cursor = new ResidentCursor<>(session.journal, pages, meter);
     }
 
     private ResidentStripe residents() {
@@ -124,7 +120,7 @@ public final class ChainHandle {
         if (other != null) {
             residents().remove(other);
         }
-        kept = new KeptChain(key, ResidentTree.chained(residents().memory, root, mark.hlc(), actor), mark);
+        kept = new KeptChain(key, new ResidentTree(residents().memory, root, mark.hlc(), actor), mark);
         residents().add(kept);
         return true;
     }
@@ -207,25 +203,6 @@ public final class ChainHandle {
     /** Compares the resident with the pages and deltas that a header names. */
     public void witness(Key key, Record header) {
         ResidentWitness.checkEntries(Shortcut.KEPT_CHAIN, residents().host, key, header, kept().tree);
-    }
-
-    public Tree read() {
-        cursor.open(kept(), kept().tree, kept().tree.hlc());
-        return cursor;
-    }
-
-    /** @param hlc the version of the changes, which go to the draft as well */
-    public Tree change(long hlc, DeltaDraft draft) {
-        cursor.open(kept(), kept().tree, hlc, draft);
-        return cursor;
-    }
-
-    public boolean isChangedAt(long hlc) {
-        return kept().tree.hlc() == hlc;
-    }
-
-    public long[] summary() {
-        return kept().tree.copySummary();
     }
 
     // ---- checkpoints

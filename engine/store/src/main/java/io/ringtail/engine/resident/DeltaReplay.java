@@ -41,20 +41,6 @@ public final class DeltaReplay implements AutoCloseable {
         LEFT_DIRTY
     }
 
-    /** A replay waits for whatever it needs. */
-    private static final class Unhurried implements Patience, ResidentCursor.Meter {
-        @Override
-        public boolean mayWait() {
-            return true;
-        }
-
-        @Override
-        public void checkMayWait() {}
-
-        @Override
-        public void spends(int bytes) {}
-    }
-
     /** Deltas in a block, each behind its size. */
     private static final class Chunk {
         final long block;
@@ -261,11 +247,9 @@ public final class DeltaReplay implements AutoCloseable {
 
     /** Returns false if a delta does not continue the tree. */
     private boolean apply(ResidentStripe residents, KeptTree kept, Pending of) {
-        Unhurried unhurried = new Unhurried();
-        StoredPages pages = new StoredPages(residents.host, unhurried, unhurried);
-        pages.of = kept;
+        StoredPages pages = new StoredPages(residents.host, kept.key(new Key()), kept.type);
         TreeJournal<KeptTree> journal = new TreeJournal<>();
-        ResidentCursor<KeptTree> cursor = new ResidentCursor<>(journal, pages, unhurried);
+        ResidentCursor<KeptTree> cursor = new ResidentCursor<>(journal, pages, _ -> {});
         boolean isWhole = true;
         for (Chunk chunk : of.chunks) {
             byte[] bytes = new byte[chunk.size];
@@ -282,8 +266,8 @@ public final class DeltaReplay implements AutoCloseable {
         }
         List<PageId> orphans =
                 of.pages.stream().filter(id -> id.hlc() > kept.storedHlc).toList();
-        if (kept.isDirty() && WriteBack.adoptOrphans(kept.tree, orphans)) {
-            kept.fate = KeptTree.Fate.EVICTED;
+        if (kept.isDirty()) {
+            WriteBack.adoptOrphans(kept.tree, orphans);
         }
         return isWhole;
     }

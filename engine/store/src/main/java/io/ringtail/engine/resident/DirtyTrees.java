@@ -272,7 +272,7 @@ final class DirtyTrees {
         }
     }
 
-    /** Writes one page, or ends the write-back. Returns false if that needs the disk, and may not wait for it. */
+    /** Writes one record, or ends the write-back. Returns false if that needs the disk, and may not wait for it. */
     private boolean advance(KeptTree kept, boolean mayWait) {
         begin(kept);
         Writing under = kept.writing;

@@ -5,9 +5,15 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 
 /** What a {@link ResidentStripe} needs of its store. Unless a method says otherwise, its caller holds the lock. */
-public interface ResidentHost extends RecordReader {
+public interface ResidentHost {
     /** A position in the log, and the {@link #replayNanos} of all that lies before it. */
     record LogStart(long position, long replayNanos) {}
+
+    /**
+     * Leaves {@code into} empty if there is no record. Returns false if it would have to wait for the disk, and may
+     * not. A failure of the disk is an {@link java.io.UncheckedIOException}.
+     */
+    boolean tryRead(Key key, Record into, boolean mayWait);
 
     /** Merges and logs a record that says nothing new, so no listener hears of it. */
     void writeBack(Key key, Record record);

@@ -32,11 +32,10 @@ public final class ResidentSession implements ResidentCursor.Meter {
     private static final int FEW_DELTAS = 64;
 
     private final Residents all;
-    final RecordReader records;
     final Patience patience;
-    final TreeJournal<Resident> journal = new TreeJournal<>();
+    final TreeJournal<KeptTree> journal = new TreeJournal<>();
 
-    private final TreeJournal.Sink<Resident> toLog = this::log;
+    private final TreeJournal.Sink<KeptTree> toLog = this::log;
     private final Key key = new Key();
     private final ResidentPrefetch prefetch = new ResidentPrefetch();
 
@@ -49,9 +48,8 @@ public final class ResidentSession implements ResidentCursor.Meter {
     private byte[] copies = {};
     private int copiedBytes;
 
-    public ResidentSession(Residents residents, RecordReader records, Patience patience) {
+    public ResidentSession(Residents residents, Patience patience) {
         this.all = residents;
-        this.records = records;
         this.patience = patience;
     }
 
@@ -188,11 +186,7 @@ public final class ResidentSession implements ResidentCursor.Meter {
         journal.commit(toLog);
     }
 
-    /** The changes of a chain are records, which its command has committed. */
-    private void log(Resident changed, byte[] array, int offset, int size) {
-        if (!(changed instanceof KeptTree kept)) {
-            return;
-        }
+    private void log(KeptTree kept, byte[] array, int offset, int size) {
         ResidentStripe residents = all.ofToken(kept.token);
         residents.dirty.changed(kept, size);
         // A long removal changes as many pages as many deltas do.

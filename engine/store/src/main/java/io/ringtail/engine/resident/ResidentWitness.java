@@ -3,13 +3,10 @@ package io.ringtail.engine.resident;
 import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.Delta;
 import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.record.TreeHeader;
 import io.ringtail.engine.tree.EntryListing;
-import io.ringtail.engine.tree.PageId;
-import io.ringtail.engine.tree.PageReader;
 import io.ringtail.engine.tree.ResidentTree;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,9 +22,10 @@ final class ResidentWitness {
     private ResidentWitness() {}
 
     /** The last changes of a dirty tree are in no record, so only its header is compared. */
-    static void checkTree(RecordReader store, KeptTree kept) {
+    static void checkTree(ResidentHost store, KeptTree kept) {
         Key key = kept.key(new Key());
-        Record header = read(store, key);
+        Record header = new Record();
+        boolean ignored = store.tryRead(key, header, true);
         Shortcut.KEPT_TREE.check(
                 kept.continues(header) && kept.endMillis == TreeHeader.endMillis(header),
                 () -> "the resident of " + key + " does not continue " + header);
@@ -36,16 +34,15 @@ final class ResidentWitness {
         }
     }
 
-    static void checkEntries(Shortcut shortcut, RecordReader store, Key key, Record original, ResidentTree tree) {
+    static void checkEntries(Shortcut shortcut, ResidentHost store, Key key, Record original, ResidentTree tree) {
         if (tree.hasRemovals() || tree.count() > LISTED_COUNT_MAX) {
             return;
         }
         Record header = new Record().copyOf(original);
-        PageReader pages = id -> ByteBuffer.wrap(
-                readValue(store, MemberKeys.set(new Key(), key, header.causal().type(), id.bytes(), 0, PageId.SIZE)));
+        StoredPages pages = new StoredPages(store, key, header.causal().type());
         try {
             Map<ByteBuffer, Long> plain =
-                    EntryListing.of(TreeHeader.root(header), deltas(store, key, TreeHeader.chain(header)), pages);
+                    EntryListing.of(TreeHeader.root(header), deltas(pages, TreeHeader.chain(header)), pages);
             shortcut.check(
                     tree.count() == plain.size() && EntryListing.of(tree, pages).equals(plain),
                     () -> "the " + tree.count() + " entries of " + key + " are not the " + plain.size() + " of "
@@ -56,10 +53,11 @@ final class ResidentWitness {
         }
     }
 
-    private static List<ByteBuffer> deltas(RecordReader store, Key key, Chain chain) {
+    private static List<ByteBuffer> deltas(StoredPages pages, Chain chain) {
         List<ByteBuffer> deltas = new ArrayList<>();
         for (Chain.Link link = chain.tip(); link.isAfter(chain.mark()); ) {
-            Delta delta = new Delta(link, readValue(store, Delta.key(new Key(), key, link)));
+            Delta delta = new Delta(
+                    link, pages.read(Delta.key(new Key(), pages.tree(), link)).array());
             deltas.add(delta.entries());
             link = delta.previous();
         }
@@ -81,19 +79,5 @@ final class ResidentWitness {
                     elements.array(), elements.nameOffset(), elements.nameSize() + elements.valueSize()));
         }
         return all;
-    }
-
-    private static byte[] readValue(RecordReader store, Key key) {
-        Record record = read(store, key);
-        if (!record.isLive(0)) {
-            throw new UncheckedIOException(new StoredPages.Missing());
-        }
-        return record.value();
-    }
-
-    private static Record read(RecordReader store, Key key) {
-        Record record = new Record();
-        boolean ignored = store.tryRead(key, record, true);
-        return record;
     }
 }

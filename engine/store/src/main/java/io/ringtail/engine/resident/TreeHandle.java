@@ -4,13 +4,18 @@ import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.TreeHeader;
+import io.ringtail.engine.tree.DeltaDraft;
+import io.ringtail.engine.tree.PageReader;
 import io.ringtail.engine.tree.ResidentCursor;
+import io.ringtail.engine.tree.ResidentTree;
 import io.ringtail.engine.tree.Tree;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's hold on one resident tree. It is valid until its session {@linkplain ResidentSession#end ends}. Reused.
+ * A command's hold on one resident tree. A single node finds the tree here. In a cluster a {@link ChainHandle} first
+ * brings it to the command's header. The hold is valid until its session {@linkplain ResidentSession#end ends}. Reused;
+ * confined to its thread.
  */
 public final class TreeHandle {
     /** What a command does of a sweep before it gives way: about a millisecond. */
@@ -19,15 +24,17 @@ public final class TreeHandle {
     private static final long SWEEP_PAUSE_NANOS = 250_000;
 
     private final ResidentSession session;
-    private final StoredPages pages;
-    private final ResidentCursor<Resident> cursor;
+    private final ResidentCursor<KeptTree> cursor;
     private @Nullable ResidentStripe stripe;
+    private @Nullable ResidentTree tree;
+    /** Null unless the tree's deltas go to the log. */
+    private @Nullable KeptTree logged;
+
     private long endMillis;
 
-    public TreeHandle(ResidentSession session) {
+    public TreeHandle(ResidentSession session, PageReader pages, ResidentCursor.Meter meter) {
         this.session = session;
-        this.pages = new StoredPages(session.records, session.patience, session);
-        this.cursor = new ResidentCursor<>(session.journal, pages, session);
+        this.cursor = new ResidentCursor<>(session.journal, pages, meter);
     }
 
     private ResidentStripe residents() {
@@ -35,7 +42,11 @@ public final class TreeHandle {
     }
 
     private KeptTree kept() {
-        return Objects.requireNonNull(pages.of);
+        return Objects.requireNonNull(logged);
+    }
+
+    private ResidentTree tree() {
+        return Objects.requireNonNull(tree);
     }
 
     /**
@@ -85,7 +96,15 @@ public final class TreeHandle {
 
     private void hold(KeptTree kept) {
         kept.isUsed = true;
-        pages.of = kept;
+        logged = kept;
+        tree = kept.tree;
+    }
+
+    /** Takes hold of the resident of a cluster, whose collection expires at a time. */
+    public void hold(KeptChain kept, long atMillis) {
+        logged = null;
+        tree = kept.tree;
+        endMillis = atMillis;
     }
 
     /** When the collection expires; 0 is never. */
@@ -95,9 +114,8 @@ public final class TreeHandle {
 
     /** A change has to be later than this. */
     public long latestHlc() {
-        return Long.compareUnsigned(kept().headerHlc, kept().tree.hlc()) > 0
-                ? kept().headerHlc
-                : kept().tree.hlc();
+        long hlc = tree().hlc();
+        return logged != null && Long.compareUnsigned(logged.headerHlc, hlc) > 0 ? logged.headerHlc : hlc;
     }
 
     /** Whether an actor may change the tree in place. An actor's first change has to make it known to the header. */
@@ -106,21 +124,38 @@ public final class TreeHandle {
     }
 
     public Tree read() {
-        checkBudget();
-        checkSwept();
-        cursor.open(kept(), kept().tree, kept().tree.hlc());
-        return cursor;
+        return open(tree().hlc());
     }
 
     /** @param hlc the version of the changes */
     public Tree change(long hlc) {
-        checkBudget();
-        checkSwept();
-        if (kept().isAwaited || kept().fate == KeptTree.Fate.SCATTERED) {
+        Tree opened = open(hlc);
+        if (logged != null && (logged.isAwaited || logged.fate == KeptTree.Fate.SCATTERED)) {
             session.patience.checkMayWait();
         }
-        cursor.open(kept(), kept().tree, hlc);
+        return opened;
+    }
+
+    private Tree open(long hlc) {
+        if (logged != null) {
+            checkBudget();
+            checkSwept();
+        }
+        cursor.open(logged, tree(), hlc);
         return cursor;
+    }
+
+    public boolean isChangedAt(long hlc) {
+        return tree().hlc() == hlc;
+    }
+
+    /** What the command has changed. On a single node the session takes it to the log. */
+    public DeltaDraft draft() {
+        return cursor.draft();
+    }
+
+    public long[] summary() {
+        return tree().copySummary();
     }
 
     /** The commands that wait for a sweep carry it out, a step with each attempt. */

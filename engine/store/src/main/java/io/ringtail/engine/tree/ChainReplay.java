@@ -3,6 +3,7 @@ package io.ringtail.engine.tree;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the changes of some deltas in a {@link ResidentTree}, in steps. A step may end at any entry because a page has
@@ -18,7 +19,6 @@ public final class ChainReplay {
     private final long hlc;
     private final long[] summary;
     private final Run changes = new Run(0, 0);
-    private final EntryBytes entry = new EntryBytes();
     private int next;
 
     /** @param hlc and {@code summary} are what the tree has at the end */
@@ -49,26 +49,42 @@ public final class ChainReplay {
         return true;
     }
 
+    /** Makes some changes at once. It reads their leaves, so that the journal can take them back. */
+    static void applyAll(ResidentTree tree, Run changes, PageReader pages, TreeJournal<?> journal) {
+        for (int change = 0; change < changes.count; change++) {
+            Leaf leaf = tree.leafOf(changes.bytes, changes.keyOffset(change), changes.keySize(change), pages);
+            apply(tree, leaf, changes, change, journal);
+            journal.shrunk(tree, leaf);
+        }
+    }
+
     private void apply(int change, PageReader pages) {
-        int keyOffset = changes.keyOffset(change);
-        Node node = tree.leafOrStubOf(changes.bytes, keyOffset, changes.keySize(change), pages);
+        Node node = tree.leafOrStubOf(changes.bytes, changes.keyOffset(change), changes.keySize(change), pages);
         if (node instanceof Stub stub && tree.maybeDefer(stub, changes, change)) {
             return;
         }
         Leaf leaf = node instanceof Stub stub ? tree.read(stub, pages) : (Leaf) node;
-        int found = leaf.search(changes.bytes, keyOffset, changes.keySize(change));
+        apply(tree, leaf, changes, change, null);
+        if (changes.has(change, Run.REMOVES) && TreeTidier.isSmall(leaf, tree.memory)) {
+            TreeTidier.tidy(tree, leaf);
+        }
+    }
+
+    private static void apply(ResidentTree tree, Leaf leaf, Run changes, int change, @Nullable TreeJournal<?> journal) {
+        int found = leaf.search(changes.bytes, changes.keyOffset(change), changes.keySize(change));
         if (found >= 0) {
+            if (journal != null) {
+                journal.removes(leaf, found);
+            }
             tree.remove(leaf, found, found + 1);
         }
         if (!changes.has(change, Run.REMOVES)) {
             changes.replaces(change, false);
-            entry.clear().add(changes.bytes, changes.size(0, change), changes.size(change, change + 1));
-            if (changes.has(change, Run.EXTERNAL)) {
-                entry.addLong(0);
+            int index = found < 0 ? ~found : found;
+            tree.insert(leaf, index, changes.bytes, changes.size(0, change), changes.size(change, change + 1));
+            if (journal != null) {
+                journal.added(changes.bytes, changes.keyOffset(change), changes.keySize(change));
             }
-            tree.insert(leaf, found < 0 ? ~found : found, entry.array(), 0, entry.size());
-        } else if (TreeTidier.isSmall(leaf, tree.memory)) {
-            TreeTidier.tidy(tree, leaf);
         }
     }
 }

@@ -1,13 +1,11 @@
 package io.ringtail.engine.tree;
 
 /**
- * The entries of a {@link Leaf}. They are those of a {@link Run} without removals, except that an entry with an
- * external value ends with 8 more bytes: the block that holds the value, or 0 once the value is a record. Pure.
+ * Reads one entry of a {@link Run} or a {@link Leaf}. Pure.
  */
 final class Entries {
     static final int HEAD_SIZE = 4;
     static final int VERSION_SIZE = 12;
-    static final int BLOCK_SIZE = 8;
 
     private static final int VALUE_BITS = 10;
     private static final int EXTERNAL = Run.head(Run.EXTERNAL, 0, 0);
@@ -27,14 +25,18 @@ final class Entries {
         return (head & EXTERNAL) != 0;
     }
 
-    /** In a page. */
-    static int storedSize(int head) {
-        return HEAD_SIZE + keySize(head) + inlineSize(head) + VERSION_SIZE;
+    static boolean isRemoval(int head) {
+        return (head & Run.head(Run.REMOVES, 0, 0)) != 0;
     }
 
-    /** In a leaf. */
+    /** That is all of a removal. */
+    static int unversionedSize(int head) {
+        return HEAD_SIZE + keySize(head) + inlineSize(head);
+    }
+
+    /** Of an entry that is no removal. */
     static int size(int head) {
-        return storedSize(head) + (isExternal(head) ? BLOCK_SIZE : 0);
+        return unversionedSize(head) + VERSION_SIZE;
     }
 
     static int head(byte[] entry, int offset) {
@@ -53,19 +55,13 @@ final class Entries {
     }
 
     static long hlc(byte[] entry, int offset) {
-        return EntryBytes.longAt(entry, offset + storedSize(head(entry, offset)) - VERSION_SIZE);
+        return EntryBytes.longAt(entry, offset + size(head(entry, offset)) - VERSION_SIZE);
     }
 
     /** Of an external value. */
     static PageId valueId(byte[] entry, int offset) {
-        int writer = EntryBytes.intAt(entry, offset + storedSize(head(entry, offset)) - Integer.BYTES);
+        int writer = EntryBytes.intAt(entry, offset + size(head(entry, offset)) - Integer.BYTES);
         return new PageId(hlc(entry, offset), writer, EntryBytes.intAt(entry, valueOffset(entry, offset)));
-    }
-
-    /** 0 if the value is in the entry or in a record. */
-    static long block(byte[] entry, int offset) {
-        int head = head(entry, offset);
-        return isExternal(head) ? EntryBytes.longAt(entry, offset + storedSize(head)) : 0;
     }
 
     static void checkKeySize(int size) {

@@ -26,9 +26,7 @@ final class Leaf extends Node {
     /** The index of the entry that was added last. Keys that ascend split a leaf at their place. */
     int lastAdded;
 
-    /** Whether some entry may have a value in a block. */
-    boolean mayHaveBlocks;
-    /** Whether some entry may have a value in a block or in a record. */
+    /** Whether some entry may have an external value. */
     boolean mayHaveLargeValues;
 
     /** See {@link Tree#cachedDigest}. 0 if it is not known; each change of the entries resets it. */
@@ -50,7 +48,7 @@ final class Leaf extends Node {
         region = fill(bytes, from, to, capacityMin, memory);
     }
 
-    /** A copy, outside the tree, of a leaf that has no value in a block. */
+    /** A copy outside the tree. */
     Leaf(Leaf original, TreeMemory memory) {
         origin = original.origin;
         count = original.count;
@@ -205,10 +203,7 @@ final class Leaf extends Node {
     }
 
     private void noteValue(byte[] entry, int offset) {
-        if (Entries.isExternal(Entries.head(entry, offset))) {
-            mayHaveBlocks = true;
-            mayHaveLargeValues = true;
-        }
+        mayHaveLargeValues |= Entries.isExternal(Entries.head(entry, offset));
     }
 
     /**
@@ -264,11 +259,10 @@ final class Leaf extends Node {
         region = fill(kept.array(), 0, kept.size(), capacityMin, memory);
     }
 
-    /** Adds all entries of the next leaf, which is left without its values. */
+    /** Adds all entries of the next leaf. */
     void append(Leaf next, TreeMemory memory) {
         EntryBytes both = next.copy(0, next.count, copy(0, count, memory.entries.clear(), memory), memory);
         region = fill(both.array(), 0, both.size(), capacity, memory);
-        next.mayHaveBlocks = false;
     }
 
     private Region fill(byte[] bytes, int from, int to, int capacityMin, TreeMemory memory) {
@@ -293,8 +287,7 @@ final class Leaf extends Node {
         EntryBytes slots = memory.slots.clear();
         for (int at = from; at < to; at += Entries.size(Entries.head(bytes, at))) {
             slots.addInt(entriesOffset + at - from);
-            mayHaveBlocks |= Entries.block(bytes, at) != 0;
-            mayHaveLargeValues |= Entries.isExternal(Entries.head(bytes, at));
+            noteValue(bytes, at);
         }
         Region filled = memory.blocks.region(block);
         filled.write(base(), slots.array(), 0, slots.size());
@@ -302,39 +295,7 @@ final class Leaf extends Node {
         return filled;
     }
 
-    // ---- values in blocks
-
-    /**
-     * Frees the blocks of all values.
-     *
-     * @param sink takes each value as a record first; null if they are lost
-     */
-    void releaseValues(@Nullable PageSink sink, TreeMemory memory) {
-        for (int index = 0; mayHaveBlocks && index < count; index++) {
-            int at = offsetOf(index);
-            int head = region.getInt(at);
-            long value = Entries.isExternal(head) ? region.getLong((long) at + Entries.storedSize(head)) : 0;
-            if (value != 0) {
-                if (sink != null) {
-                    writeValue(index, value, sink, memory);
-                }
-                region.putLong((long) at + Entries.storedSize(head), 0);
-                memory.blocks.free(value);
-            }
-        }
-        mayHaveBlocks = false;
-    }
-
-    private void writeValue(int index, long value, PageSink sink, TreeMemory memory) {
-        int ignored = copy(index, memory.entries.clear());
-        int size = Entries.valueSize(memory.entries.array(), 0);
-        memory.image.clear().makeRoom(size);
-        memory.blocks.region(value).read(BlockPool.offset(value), memory.image.array(), 0, size);
-        sink.write(Entries.valueId(memory.entries.array(), 0), memory.image.array(), size);
-    }
-
     void free(TreeMemory memory) {
-        releaseValues(null, memory);
         memory.blocks.free(block);
         block = 0;
         count = 0;

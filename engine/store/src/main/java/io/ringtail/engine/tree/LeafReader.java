@@ -56,11 +56,9 @@ final class LeafReader {
         return offset;
     }
 
-    /** The block of a large value is left out, because readers take that from the leaf. */
     private void witness(Leaf leaf, int index, int offset) {
         EntryBytes plain = new EntryBytes();
-        int ignored = leaf.copy(index, plain);
-        int size = Entries.storedSize(Entries.head(plain.array(), 0));
+        int size = leaf.copy(index, plain);
         Shortcut.LEAF_IMAGE.check(
                 Arrays.equals(bytes.array(), offset, offset + size, plain.array(), 0, size),
                 () -> "entry " + index + " has changed");

@@ -234,7 +234,7 @@ final class Removal {
     private void freeValues(EntryBytes entries) {
         for (int at = 0; at < entries.size(); at += Entries.size(Entries.head(entries.array(), at))) {
             if (Entries.isExternal(Entries.head(entries.array(), at))) {
-                tree.freeValue(entries.array(), at);
+                tree.freeValue(Entries.valueId(entries.array(), at));
             }
         }
     }

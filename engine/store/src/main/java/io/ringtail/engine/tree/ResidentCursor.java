@@ -1,6 +1,5 @@
 package io.ringtail.engine.tree;
 
-import io.ringtail.engine.io.BlockPool;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -10,19 +9,18 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command's way into a {@link ResidentTree}. It copies out the entry that it stands at, and notes each change in a
- * {@link TreeJournal}. Reused; confined to its thread, which holds the tree's lock from {@link #open} on.
+ * One command's way into a {@link ResidentTree}. It copies out the entry that it stands at. It notes each change in its
+ * {@link DeltaDraft}, and the way back in a {@link TreeJournal}. Reused; confined to its thread, which holds the tree's
+ * lock from {@link #open} on.
  *
- * @param <T> what the journal's owner knows a tree by
+ * @param <T> what the log knows a tree by
  */
 public final class ResidentCursor<T> extends Tree {
     /** Is told of work before it is done, and may throw to end the command. */
     public interface Meter {
         void spends(int bytes);
 
-        /**
-         * The command adds a value of so many bytes. In a chain a large value is a record at once, whatever its size.
-         */
+        /** The command adds a value of so many bytes. */
         default void addsValue(int size) {}
     }
 
@@ -38,13 +36,13 @@ public final class ResidentCursor<T> extends Tree {
 
     private final LeafReader reader = new LeafReader();
 
+    private final DeltaDraft draft = new DeltaDraft();
+    private final Run replayed = new Run(0, 0);
     private final EntryBytes made = new EntryBytes();
     private final EntryBytes largeValue = new EntryBytes();
 
     private @Nullable T owner;
     private @Nullable ResidentTree tree;
-    /** Null unless the tree has a chain. The journal then only takes changes back, and its deltas have no steps. */
-    private @Nullable DeltaDraft draft;
 
     private long hlc;
     private boolean isEmptied;
@@ -64,14 +62,13 @@ public final class ResidentCursor<T> extends Tree {
         this.meter = meter;
     }
 
-    /** @param changeHlc the version of the changes that follow, not earlier than the tree's */
-    public void open(T ofOwner, ResidentTree of, long changeHlc) {
-        open(ofOwner, of, changeHlc, null);
-    }
-
-    /** The same for a tree with a chain. */
-    public void open(T ofOwner, ResidentTree of, long changeHlc, @Nullable DeltaDraft changes) {
-        draft = changes;
+    /**
+     * @param ofOwner null unless the journal is to make deltas for the log. The caller then takes the {@link #draft}
+     * @param changeHlc the version of the changes that follow, not earlier than the tree's
+     */
+    public void open(@Nullable T ofOwner, ResidentTree of, long changeHlc) {
+        journal.closeDelta();
+        draft.clear();
         owner = ofOwner;
         tree = of;
         hlc = changeHlc;
@@ -79,6 +76,10 @@ public final class ResidentCursor<T> extends Tree {
         hashedBytes = 0;
         reader.endScan();
         leafRank = -1;
+    }
+
+    public DeltaDraft draft() {
+        return draft;
     }
 
     private ResidentTree tree() {
@@ -225,10 +226,6 @@ public final class ResidentCursor<T> extends Tree {
         return OptionalLong.of(sum);
     }
 
-    private long currentRank() {
-        return (leafRank >= 0 && moveCount == tree().moveCount ? leafRank : ResidentTree.rankOf(leaf())) + index;
-    }
-
     // ---- the entry that it stands at
 
     @Override
@@ -242,21 +239,13 @@ public final class ResidentCursor<T> extends Tree {
     byte[] readLargeValue() {
         int size = valueSize();
         meter.spends(size);
-        largeValue.clear().makeRoom(size);
-        // A write-back may have stored the value since the entry was copied.
-        int ignored = leaf().copy(index, made.clear());
-        long block = Entries.block(made.array(), 0);
-        PageId id = Entries.valueId(made.array(), 0);
-        byte[] unsaved = draft == null ? null : draft.value(id);
-        if (unsaved != null) {
-            return unsaved;
-        }
-        if (block == 0) {
+        PageId id = Entries.valueId(entry(), entryOffset());
+        // The value may still be in the draft of another cursor.
+        journal.closeDeltaUnless(draft);
+        if (!draft.copyValue(id, largeValue.clear()) && !tree().copyHeldValue(id, largeValue)) {
             ByteBuffer stored = pages.read(id);
             PageFormat.check(stored.remaining() == size, "a value has another size than its entry says");
-            stored.get(largeValue.array(), 0, size);
-        } else {
-            tree().memory.blocks.region(block).read(BlockPool.offset(block), largeValue.array(), 0, size);
+            largeValue.add(stored.array(), stored.arrayOffset() + stored.position(), size);
         }
         return largeValue.array();
     }
@@ -268,19 +257,18 @@ public final class ResidentCursor<T> extends Tree {
 
     // ---- changing
 
-    private EntryBytes delta() {
+    /** Comes before each change. */
+    DeltaDraft change() {
         reader.endScan();
-        return journal.deltaOf(Objects.requireNonNull(owner), tree(), hlc);
+        journal.begin(owner, tree(), hlc, draft);
+        return draft;
     }
 
     @Override
     public void summary(int which, long value) {
         long before = tree().summary[which];
         if (value != before) {
-            EntryBytes delta = delta();
-            if (draft == null) {
-                TreeDelta.summary(delta, which, value - before);
-            }
+            TreeDelta.summary(change(), which, value - before);
             journal.changesSummary(which, before);
             tree().summary[which] = value;
         }
@@ -295,40 +283,23 @@ public final class ResidentCursor<T> extends Tree {
             replace(value, offset, size);
             return;
         }
-        EntryBytes delta = delta();
-        makeEntry(key.array(), 0, key.size(), value, offset, size);
-        if (draft == null) {
-            TreeDelta.add(delta, key, value, offset, size);
-        } else {
-            draft.add(made.array());
-        }
+        change().add(makeEntry(key.array(), 0, key.size(), value, offset, size), 0);
         tree().insert(leaf(), ~index, made.array(), 0, made.size());
         journal.added(key.array(), 0, key.size());
     }
 
-    private void makeEntry(byte[] key, int keyOffset, int keySize, byte[] value, int offset, int size) {
+    private EntryBytes makeEntry(byte[] key, int keyOffset, int keySize, byte[] value, int offset, int size) {
         ResidentTree of = tree();
-        boolean isExternal = size > of.memory.shape.valueBytes();
-        made.clear().addInt(isExternal ? Run.head(Run.EXTERNAL, keySize, Long.BYTES) : Run.head(0, keySize, size));
-        made.add(key, keyOffset, keySize);
-        if (isExternal) {
-            long block = 0;
-            if (draft == null) {
-                block = of.memory.blocks.allocate(size);
-                of.memory.blocks.region(block).write(BlockPool.offset(block), value, offset, size);
-            } else {
-                draft.addValue(
-                        new PageId(hlc, of.writer, of.nextValueNumber),
-                        Arrays.copyOfRange(value, offset, offset + size));
-            }
-            made.addInt(of.nextValueNumber++)
-                    .addInt(size)
-                    .addLong(hlc)
-                    .addInt(of.writer)
-                    .addLong(block);
+        if (size > of.memory.shape.valueBytes()) {
+            int number = of.nextValueNumber++;
+            draft.addValue(new PageId(hlc, of.writer, number), value, offset, size);
+            made.clear().addInt(Run.head(Run.EXTERNAL, keySize, Long.BYTES));
+            made.add(key, keyOffset, keySize).addInt(number).addInt(size);
         } else {
-            made.add(value, offset, size).addLong(hlc).addInt(of.writer);
+            made.clear().addInt(Run.head(0, keySize, size));
+            made.add(key, keyOffset, keySize).add(value, offset, size);
         }
+        return made.addLong(hlc).addInt(of.writer);
     }
 
     @Override
@@ -337,13 +308,8 @@ public final class ResidentCursor<T> extends Tree {
         meter.spends(size);
         int keySize = keySize();
         Leaf at = leaf();
-        EntryBytes delta = delta();
-        makeEntry(entry(), keyOffset(), keySize, value, offset, size);
-        if (draft == null) {
-            TreeDelta.replace(delta, currentRank(), value, offset, size);
-        } else {
-            draft.replace(made.array(), entry(), entryOffset());
-        }
+        change().add(makeEntry(entry(), keyOffset(), keySize, value, offset, size), Run.REPLACES);
+        draft.freeValue(entry(), entryOffset());
         tree().touch(at);
         journal.removes(at, index);
         if (made.size() == at.sizeOf(index)) {
@@ -358,22 +324,16 @@ public final class ResidentCursor<T> extends Tree {
     @Override
     public void remove() {
         meter.spends(leaf().sizeOf(index));
-        EntryBytes delta = delta();
-        if (draft == null) {
-            TreeDelta.remove(delta, currentRank(), 1);
-        }
         removeFromLeaf(index + 1);
     }
 
     private void removeFromLeaf(int end) {
         Leaf at = leaf();
-        tree().touch(at);
+        DeltaDraft delta = change();
         for (int i = index; i < end; i++) {
             journal.removes(at, i);
-            if (draft != null) {
-                int ignored = at.copy(i, made.clear());
-                draft.remove(made.array());
-            }
+            int ignored = at.copy(i, made.clear());
+            delta.remove(made.array(), 0);
         }
         tree().remove(at, index, end);
         journal.shrunk(tree(), at);
@@ -399,18 +359,14 @@ public final class ResidentCursor<T> extends Tree {
         boolean joins = !earlier.isEmpty()
                 && !tree().isSweeping()
                 && to <= earlier.getLast().rank();
-        // A delta of a chain names each key that it removes.
-        if (draft == null && (joins || to - from > tree().memory.shape.leafBytes() / ENTRY_BYTES_MIN)) {
+        // A delta record names each key that it removes. Only the log takes a range.
+        if (owner != null && (joins || to - from > tree().memory.shape.leafBytes() / ENTRY_BYTES_MIN)) {
             Objects.checkFromToIndex(from, to, count());
             Removal cut = Removal.cut(joins ? tree() : settled(), from, to);
             boolean ignored = cut.prepare(pages, meter);
-            TreeDelta.remove(delta(), from, to - from);
+            TreeDelta.remove(change(), from, to - from);
             order(cut);
             return;
-        }
-        EntryBytes delta = delta();
-        if (draft == null) {
-            TreeDelta.remove(delta, from, to - from);
         }
         for (long left = to - from; left > 0; ) {
             seek(from);
@@ -426,15 +382,15 @@ public final class ResidentCursor<T> extends Tree {
         ScoreRange scores = new ScoreRange(this, from, to);
         long size = count() / 2;
         Removal sweep = Removal.sweep(tree(), size, scores, to - from);
-        if (draft == null && sweep.prepare(pages, meter)) {
+        if (owner != null && sweep.prepare(pages, meter)) {
             Removal cut = Removal.cut(tree(), from, to);
             boolean ignored = cut.prepare(pages, meter);
-            TreeDelta.removeMembers(delta(), from, to - from);
+            TreeDelta.removeMembers(change(), from, to - from);
             order(sweep);
             order(cut);
             return;
         }
-        // The tree has a chain, or has large values of scores, which only the small shapes of tests make.
+        // The delta becomes a record, or scores are large values, which only the small shapes of tests make.
         for (long rank = count() - 1; rank >= size; rank--) {
             byte[] value = seek(rank).valueArray();
             if (scores.has(keyArray(), keyOffset(), keySize(), value, valueOffset())) {
@@ -447,5 +403,16 @@ public final class ResidentCursor<T> extends Tree {
     private void order(Removal removal) {
         journal.ordered(removal);
         tree().order(removal);
+    }
+
+    /** Makes the change of a logged entry again, which lacks its version. */
+    void replay(byte[] entry, int offset, int size) {
+        ResidentTree of = settled();
+        DeltaDraft ignored = change();
+        made.clear().add(entry, offset, size);
+        if (!Entries.isRemoval(Entries.head(entry, offset))) {
+            made.addLong(hlc).addInt(of.writer);
+        }
+        ChainReplay.applyAll(of, replayed.read(made.array(), 0, made.size()), pages, journal);
     }
 }

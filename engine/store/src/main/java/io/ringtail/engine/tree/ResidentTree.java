@@ -51,8 +51,9 @@ public final class ResidentTree {
 
     int changedLeafCount;
 
-    /** Whether its write-backs free the large values that it has lost. A {@link DeltaDraft} does that by itself. */
-    private boolean freesValues = true;
+    /** Those that no write-back has taken over yet; null if there have been none since the last one. */
+    @Nullable
+    HeldValues values;
 
     int nextValueNumber;
     int nextPageNumber = FIRST_PAGE_NUMBER;
@@ -74,7 +75,8 @@ public final class ResidentTree {
     /**
      * Opens a stored root. Throws {@link IllegalArgumentException} if the bytes are none.
      *
-     * @param hlc and {@code actor} are the version of the root. Only that actor may change the tree
+     * @param hlc of the last change that its pages have
+     * @param actor of the changes that follow
      */
     public ResidentTree(TreeMemory memory, ByteBuffer storedRoot, long hlc, long actor) {
         this.memory = memory;
@@ -86,13 +88,6 @@ public final class ResidentTree {
         Page page = PageFormat.readRoot(storedRoot, writers, summary, new Run(0, 0));
         count = page.count();
         root = nodeOf(page, page.run, Child.LEAST_KEY);
-    }
-
-    /** The same for a tree whose changes go to a chain. Any actor may change it, and its large values are records. */
-    public static ResidentTree chained(TreeMemory memory, ByteBuffer storedRoot, long hlc, long actor) {
-        ResidentTree tree = new ResidentTree(memory, storedRoot, hlc, actor);
-        tree.freesValues = false;
-        return tree;
     }
 
     /** The number of entries that a stored root has. */
@@ -182,14 +177,7 @@ public final class ResidentTree {
     /** @param seen the page's run with the changes above it */
     private Node nodeOf(Page page, Run seen, byte[] low) {
         if (page.isLeaf()) {
-            EntryBytes entries = memory.entries.clear();
-            for (int i = 0; i < seen.count; i++) {
-                entries.add(seen.bytes, seen.size(0, i), seen.size(i, i + 1));
-                if (seen.has(i, Run.EXTERNAL)) {
-                    entries.addLong(0);
-                }
-            }
-            return new Leaf(entries.array(), 0, entries.size(), 0, memory);
+            return new Leaf(seen.bytes, 0, seen.size(), 0, memory);
         }
         Child[] children = page.children;
         Inner inner = new Inner(page.height, children.length + 1);
@@ -254,13 +242,20 @@ public final class ResidentTree {
         freed.add(id);
     }
 
-    /** Frees the large value of an entry whose removal is final. */
-    void freeValue(byte[] entry, int offset) {
-        long block = Entries.block(entry, offset);
-        if (block != 0) {
-            memory.blocks.free(block);
-        } else if (freesValues) {
-            addFreed(Entries.valueId(entry, offset));
+    void holdValue(PageId id, byte[] array, int offset, int size) {
+        values = values == null ? new HeldValues(memory, writer) : values;
+        values.add(id, array, offset, size);
+    }
+
+    /** Appends a copy of a large value. Returns false if the value is a record. */
+    boolean copyHeldValue(PageId id, EntryBytes into) {
+        return (values != null && values.copy(id, into)) || (writeBack != null && writeBack.copyValue(id, into));
+    }
+
+    /** Frees a large value whose removal is final, or has the next write-back free its record. */
+    void freeValue(PageId id) {
+        if (values == null || !values.remove(id)) {
+            addFreed(id);
         }
     }
 
@@ -473,6 +468,9 @@ public final class ResidentTree {
     public void free() {
         if (writeBack != null) {
             writeBack.abandon();
+        }
+        if (values != null) {
+            values.free();
         }
         free(root);
     }

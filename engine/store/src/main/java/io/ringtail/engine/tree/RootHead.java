@@ -27,6 +27,18 @@ public final class RootHead {
         return page.get(page.position()) & 0xFF;
     }
 
+    /** Whether a root without children has at least so many entries. */
+    public boolean hasEntries(int count) {
+        int at = page.position() + 2;
+        for (int left = count; left > 0; left--) {
+            if (at + Entries.HEAD_SIZE > page.limit()) {
+                return false;
+            }
+            at += Entries.size(page.getInt(at));
+        }
+        return true;
+    }
+
     /** Whether the tree may have something that a deletion of the whole collection has seen. */
     public boolean hasVoid(VoidChanges voids) {
         return writers.haveVoid(voids);

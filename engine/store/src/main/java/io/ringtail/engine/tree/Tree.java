@@ -139,7 +139,7 @@ public abstract class Tree {
 
     /** Bytes that the entry takes, with its value. */
     public final long entrySize() {
-        return (long) Entries.storedSize(head()) + (Entries.isExternal(head()) ? valueSize() : 0);
+        return (long) Entries.size(head()) + (Entries.isExternal(head()) ? valueSize() : 0);
     }
 
     /** The time of the change that wrote the entry. */

@@ -3,50 +3,68 @@ package io.ringtail.engine.tree;
 import java.nio.ByteBuffer;
 
 /**
- * The bytes that say what one command has changed in a {@link ResidentTree}. They name keys and ranks and no pages, so
- * they fit any tree with the same entries. Pure.
+ * A {@link DeltaDraft} in the log of a single node. It has the entries that a delta record of a cluster has, and a
+ * {@link ChainReplay} makes them again. Its other steps stand for what a cluster writes beside that record: the summary
+ * in the header, and large values. Pure.
  *
  * <pre>
  *   delta   HLC of the tree before (8) · varint HLC after, less that · step …
- *   step    1 · varint size · key · varint size · value              add
- *           2 · varint rank · varint size · value                    replace
- *           3 · varint rank · varint count                           remove
+ *   step    3 · varint rank · varint count                           a long removal
  *           4 · index (1) · varint of the difference, zigzag         summary
- *           5 · varint rank · varint count                           remove members of a sorted set
+ *           5 · varint rank · varint count                           a long removal of members of a sorted set
+ *           6 · entry                                                without its version, which is the delta's
+ *           7 · varint number · varint size · value                  a large value
+ *           8 · id (16)                                              a large value is removed
  * </pre>
  */
 public final class TreeDelta {
+    /** Versions 0.3.0 and 0.4.0 have logged these two steps in place of entries. */
     private static final int ADD = 1;
+
     private static final int REPLACE = 2;
     private static final int REMOVE = 3;
     private static final int SUMMARY = 4;
     private static final int REMOVE_MEMBERS = 5;
+    private static final int ENTRY = 6;
+    private static final int VALUE = 7;
+    private static final int FREE = 8;
 
     private TreeDelta() {}
 
-    static void begin(EntryBytes out, long baseHlc, long hlc) {
+    static void remove(DeltaDraft draft, long rank, long count) {
+        moveEntries(draft, draft.steps).addByte(REMOVE).addVarint(rank).addVarint(count);
+    }
+
+    static void removeMembers(DeltaDraft draft, long rank, long count) {
+        moveEntries(draft, draft.steps).addByte(REMOVE_MEMBERS).addVarint(rank).addVarint(count);
+    }
+
+    static void summary(DeltaDraft draft, int which, long difference) {
+        draft.steps.addByte(SUMMARY).addByte(which).addVarint(difference << 1 ^ difference >> (Long.SIZE - 1));
+    }
+
+    private static EntryBytes moveEntries(DeltaDraft draft, EntryBytes out) {
+        EntryBytes entries = draft.entries();
+        for (int at = 0; at < entries.size(); ) {
+            int head = Entries.head(entries.array(), at);
+            out.addByte(ENTRY).add(entries.array(), at, Entries.unversionedSize(head));
+            at += Entries.isRemoval(head) ? Entries.unversionedSize(head) : Entries.size(head);
+        }
+        entries.truncate();
+        return out;
+    }
+
+    static void write(DeltaDraft draft, long baseHlc, long hlc, EntryBytes out) {
         out.addLong(baseHlc).addVarint(hlc - baseHlc);
-    }
-
-    static void add(EntryBytes out, EntryBytes key, byte[] value, int offset, int size) {
-        out.addByte(ADD).addVarint(key.size()).add(key.array(), 0, key.size());
-        out.addVarint(size).add(value, offset, size);
-    }
-
-    static void replace(EntryBytes out, long rank, byte[] value, int offset, int size) {
-        out.addByte(REPLACE).addVarint(rank).addVarint(size).add(value, offset, size);
-    }
-
-    static void remove(EntryBytes out, long rank, long count) {
-        out.addByte(REMOVE).addVarint(rank).addVarint(count);
-    }
-
-    static void removeMembers(EntryBytes out, long rank, long count) {
-        out.addByte(REMOVE_MEMBERS).addVarint(rank).addVarint(count);
-    }
-
-    static void summary(EntryBytes out, int which, long difference) {
-        out.addByte(SUMMARY).addByte(which).addVarint(difference << 1 ^ difference >> (Long.SIZE - 1));
+        if (draft.hasValues()) {
+            draft.eachValue((id, array, offset, size) ->
+                    out.addByte(VALUE).addVarint(id.number()).addVarint(size).add(array, offset, size));
+        }
+        EntryBytes ignored = moveEntries(draft, out.add(draft.steps.array(), 0, draft.steps.size()));
+        for (int i = 0; i < draft.freed().size(); i++) {
+            PageId id = draft.freed().get(i);
+            out.addByte(FREE).addLong(id.hlc()).addInt(id.writer()).addInt(id.number());
+        }
     }
 
     /** Whether the bytes are long enough for {@link #baseHlc} and {@link #hlc}. */
@@ -71,7 +89,7 @@ public final class TreeDelta {
     }
 
     /** Makes the changes again. Throws a {@link RuntimeException} if the bytes do not fit the tree. */
-    public static void apply(ByteBuffer delta, Tree tree) {
+    public static void apply(ByteBuffer delta, ResidentCursor<?> tree) {
         ByteBuffer in = delta.duplicate();
         long ignored = in.getLong() + varint(in);
         EntryBytes key = new EntryBytes();
@@ -101,6 +119,16 @@ public final class TreeDelta {
                     long zigzag = varint(in);
                     tree.summary(which, tree.summary(which) + (zigzag >>> 1 ^ -(zigzag & 1)));
                 }
+                case ENTRY -> {
+                    int size = Entries.unversionedSize(in.getInt(in.position()));
+                    tree.replay(in.array(), skip(in, size), size);
+                }
+                case VALUE -> {
+                    PageId id = new PageId(tree.hlc(), tree.writer(), (int) varint(in));
+                    int size = size(in);
+                    tree.change().addValue(id, in.array(), skip(in, size), size);
+                }
+                case FREE -> tree.change().free(new PageId(in.getLong(), in.getInt(), in.getInt()));
                 default -> throw new IllegalArgumentException("malformed delta: a step of an unknown kind");
             }
         }

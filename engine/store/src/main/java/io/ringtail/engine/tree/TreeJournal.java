@@ -2,13 +2,14 @@ package io.ringtail.engine.tree;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What one thread has changed in {@link ResidentTree}s since its last commit: a {@link TreeDelta} for each command and
- * tree, and the steps that take the changes back. The thread holds the trees' lock from its first change until
- * {@link #commit} or until it has rolled all back. Reused; confined to that thread.
+ * What one thread has changed in {@link ResidentTree}s since its last commit: the steps that take the changes back, and
+ * for the log a {@link TreeDelta} of each command and tree. The thread holds the trees' lock from its first change
+ * until {@link #commit} or until it has rolled all back. Reused; confined to that thread.
  *
- * @param <T> what the owner knows a tree by
+ * @param <T> what the log knows a tree by
  */
 public final class TreeJournal<T> {
     /** Takes the deltas of a commit, in their order. */
@@ -21,6 +22,10 @@ public final class TreeJournal<T> {
     private static final int REMOVED = 2;
     private static final int SUMMARY = 3;
     private static final int ORDERED = 4;
+    private static final int HELD = 5;
+    private static final int FREED = 6;
+
+    private record Value(ResidentTree tree, PageId id) {}
 
     private final EntryBytes deltas = new EntryBytes();
 
@@ -28,7 +33,7 @@ public final class TreeJournal<T> {
     private final EntryBytes undo = new EntryBytes();
 
     // For each delta:
-    private final List<T> owners = new ArrayList<>();
+    private final List<@Nullable T> owners = new ArrayList<>();
     private final List<ResidentTree> trees = new ArrayList<>();
     private final EntryBytes starts = new EntryBytes();
 
@@ -37,14 +42,19 @@ public final class TreeJournal<T> {
 
     private final List<ResidentTree> smallTrees = new ArrayList<>();
 
-    /** Where in {@link #undo} the removed entries begin that have external values, each with its delta's index. */
-    private final EntryBytes externals = new EntryBytes();
+    /** The large values that the deltas have added and removed. */
+    private final List<Value> held = new ArrayList<>();
+
+    private final List<Value> freed = new ArrayList<>();
 
     /** The long removals that were ordered, whether they are carried out or not. */
     private final List<Removal> removals = new ArrayList<>();
 
-    /** Whether steps may be added to the last delta. A rollback drops whole deltas. */
-    private boolean isDeltaOpen;
+    /** That of the last delta, while changes may be added to it. A rollback drops whole deltas. */
+    private @Nullable DeltaDraft open;
+
+    /** The version that the tree had before the open delta. */
+    private long baseHlc;
 
     public boolean isEmpty() {
         return trees.isEmpty();
@@ -52,43 +62,76 @@ public final class TreeJournal<T> {
 
     /** About what it takes of the heap. */
     public int bytes() {
-        return deltas.size() + undo.size();
+        return deltas.size()
+                + undo.size()
+                + (open == null ? 0 : open.steps.size() + open.entries().size());
     }
 
     /** Names the present state. 0 is the last commit. */
     public int savepoint() {
-        isDeltaOpen = false;
+        closeDelta();
         return undo.size();
     }
 
     // ---- recording
 
-    /** Returns where the steps of a change go. The tree has the change's version from now on. */
-    EntryBytes deltaOf(T owner, ResidentTree tree, long hlc) {
-        if (!isDeltaOpen || tree.hlc != hlc || trees.getLast() != tree) {
-            isDeltaOpen = true;
+    /**
+     * Comes before a change. The tree has the change's version from now on.
+     *
+     * @param owner null if the log gets nothing, because the command makes records of its draft
+     */
+    void begin(@Nullable T owner, ResidentTree tree, long hlc, DeltaDraft draft) {
+        if (open != draft || tree.hlc != hlc || trees.getLast() != tree) {
+            closeDelta();
             undo.addLong(tree.hlc).addInt(tree.nextValueNumber).addInt(BEGUN);
             owners.add(owner);
             trees.add(tree);
             starts.addInt(deltas.size());
-            TreeDelta.begin(deltas, tree.hlc, hlc);
+            open = draft;
+            baseHlc = tree.hlc;
             tree.nextValueNumber = tree.hlc == hlc ? tree.nextValueNumber : 0;
             tree.hlc = hlc;
         }
-        return deltas;
+    }
+
+    /** Moves the open draft into the deltas for the log, and its large values into the tree. */
+    void closeDelta() {
+        DeltaDraft draft = open;
+        if (draft != null && owners.getLast() != null) {
+            ResidentTree tree = trees.getLast();
+            TreeDelta.write(draft, baseHlc, tree.hlc, deltas);
+            if (draft.hasValues()) {
+                draft.eachValue(this::hold);
+            }
+            for (int i = 0; i < draft.freed().size(); i++) {
+                freed.add(new Value(tree, draft.freed().get(i)));
+                undo.addInt(FREED);
+            }
+            draft.clear();
+        }
+        open = null;
+    }
+
+    void closeDeltaUnless(DeltaDraft kept) {
+        if (open != kept) {
+            closeDelta();
+        }
+    }
+
+    private void hold(PageId id, byte[] array, int offset, int size) {
+        ResidentTree tree = trees.getLast();
+        tree.holdValue(id, array, offset, size);
+        held.add(new Value(tree, id));
+        undo.addInt(HELD);
     }
 
     void added(byte[] key, int offset, int size) {
         undo.add(key, offset, size).addInt(size).addInt(ADDED);
     }
 
-    /** An entry is about to be removed or overwritten. Its leaf has been {@linkplain ResidentTree#touch touched}. */
+    /** An entry is about to be removed or overwritten. */
     void removes(Leaf leaf, int index) {
-        int offset = undo.size();
         undo.addInt(leaf.copy(index, undo)).addInt(REMOVED);
-        if (Entries.isExternal(Entries.head(undo.array(), offset))) {
-            externals.addInt(offset).addInt(trees.size() - 1);
-        }
     }
 
     void ordered(Removal removal) {
@@ -111,7 +154,10 @@ public final class TreeJournal<T> {
 
     /** Takes back all changes since a savepoint. */
     public void rollBack(int savepoint) {
-        isDeltaOpen = false;
+        if (open != null && owners.getLast() != null) {
+            open.clear();
+        }
+        open = null;
         while (undo.size() > savepoint) {
             ResidentTree tree = trees.getLast();
             switch (undo.removeInt()) {
@@ -119,6 +165,8 @@ public final class TreeJournal<T> {
                 case ADDED -> undoAddition(tree, undo.removeInt());
                 case REMOVED -> undoRemoval(tree, undo.removeInt());
                 case ORDERED -> removals.removeLast().rollBack();
+                case HELD -> tree.freeValue(held.removeLast().id);
+                case FREED -> freed.removeLast();
                 default -> {
                     int which = undo.removeInt();
                     tree.summary[which] = EntryBytes.longAt(undo.array(), undo.remove(Long.BYTES));
@@ -142,33 +190,29 @@ public final class TreeJournal<T> {
         int offset = undo.remove(keySize);
         Leaf leaf = tree.leafOf(undo.array(), offset, keySize, ResidentTree.NO_PAGES);
         int index = leaf.search(undo.array(), offset, keySize);
-        int ignored = leaf.copy(index, tree.memory.entries.clear());
-        long block = Entries.block(tree.memory.entries.array(), 0);
-        if (block != 0) {
-            tree.memory.blocks.free(block);
-        }
         tree.remove(leaf, index, index + 1);
         shrunk(tree, leaf);
     }
 
     private void undoRemoval(ResidentTree tree, int size) {
-        int offset = undo.remove(size);
-        tree.restore(undo.array(), offset, size);
-        if (Entries.isExternal(Entries.head(undo.array(), offset))) {
-            int ignored = externals.remove(2 * Integer.BYTES);
-        }
+        tree.restore(undo.array(), undo.remove(size), size);
     }
 
     /** Makes all changes final. */
     public void commit(Sink<T> sink) {
+        closeDelta();
         try {
             for (int i = 0; i < trees.size(); i++) {
-                int start = startOf(i);
-                int end = i + 1 < trees.size() ? startOf(i + 1) : deltas.size();
-                sink.write(owners.get(i), deltas.array(), start, end - start);
+                T owner = owners.get(i);
+                if (owner != null) {
+                    int end = i + 1 < trees.size() ? startOf(i + 1) : deltas.size();
+                    sink.write(owner, deltas.array(), startOf(i), end - startOf(i));
+                }
             }
         } finally {
-            freeExternals();
+            for (int i = 0; i < freed.size(); i++) {
+                freed.get(i).tree.freeValue(freed.get(i).id);
+            }
             for (int i = 0; i < removals.size(); i++) {
                 removals.get(i).commit(this);
             }
@@ -180,15 +224,9 @@ public final class TreeJournal<T> {
         return EntryBytes.intAt(starts.array(), Integer.BYTES * delta);
     }
 
-    private void freeExternals() {
-        while (externals.size() > 0) {
-            ResidentTree tree = trees.get(externals.removeInt());
-            tree.freeValue(undo.array(), externals.removeInt());
-        }
-    }
-
     private void clear() {
-        isDeltaOpen = false;
+        held.clear();
+        freed.clear();
         deltas.clear();
         undo.clear();
         starts.clear();

@@ -4,16 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes pages and a root of a {@link ResidentTree} as it is at one moment, in steps between which the tree may change:
  * a fuzzy checkpoint. At that moment it only encodes the root, and names the root's changed children. These are
  * <i>owed</i>. Each step takes an owed node: it writes a leaf, or does with an inner node what was done with the root.
  * A change first has the owed nodes on its path taken. Its leaf is only copied, which costs far less than writing it.
+ * The write-back also takes the tree's {@link HeldValues} over, and writes one with each of its first steps.
  *
  * <p>Guarded by the lock of its tree. No command may be in the midst of a change when it begins.
  */
@@ -28,6 +29,7 @@ public final class WriteBack {
     private final ArrayDeque<InnerPage> innerPages = new ArrayDeque<>();
     private final ArrayDeque<Leaf> copies = new ArrayDeque<>();
     private final EntryBytes page = new EntryBytes();
+    private final @Nullable HeldValues values;
     private final List<PageId> freed;
     private final byte[] root;
     private final int rootPageOffset;
@@ -50,6 +52,8 @@ public final class WriteBack {
         tree.writeBack = this;
         freed = tree.freed;
         tree.freed = List.of();
+        values = tree.values;
+        tree.values = null;
         if (tree.root instanceof Inner inner) {
             nameChildren(inner);
         }
@@ -65,23 +69,18 @@ public final class WriteBack {
     }
 
     /**
-     * Takes care of what a write-back has left behind that a crash has cut short. The next one frees it, or writes it
-     * again if it is a value of the tree. Its pages get other numbers, because they may have other content.
-     *
-     * @return whether there is such a value. If it were removed before that write-back, nobody would free its record
+     * Takes care of what a write-back has left behind that a crash has cut short. A value that the tree still has needs
+     * no second record. The next write-back frees the rest. Its pages get other numbers, because they may have other
+     * content.
      */
-    public static boolean adoptOrphans(ResidentTree tree, Collection<PageId> orphans) {
-        Set<PageId> unused = new HashSet<>(orphans);
-        int orphanCount = unused.size();
-        removeValues(tree, tree.root, unused);
-        boolean hasValues = unused.size() < orphanCount;
-        for (PageId id : orphans) {
-            if (unused.remove(id)) {
+    public static void adoptOrphans(ResidentTree tree, Collection<PageId> orphans) {
+        // The log may have a record twice.
+        for (PageId id : new LinkedHashSet<>(orphans)) {
+            if (tree.values == null || !tree.values.remove(id)) {
                 tree.addFreed(id);
                 tree.nextPageNumber = Math.max(tree.nextPageNumber, PageId.serial(id.number()) + 1);
             }
         }
-        return hasValues;
     }
 
     /** The ids that the pages of a write-back may have, of which only the version and the count of pages are known. */
@@ -97,18 +96,6 @@ public final class WriteBack {
 
     public static PageId idOf(long hlc, long actor, int index) {
         return new PageId(hlc, Writers.writerOf(actor), ResidentTree.FIRST_PAGE_NUMBER + index);
-    }
-
-    private static void removeValues(ResidentTree tree, Node node, Set<PageId> ids) {
-        for (int i = 0; node instanceof Inner inner && i < inner.childCount; i++) {
-            removeValues(tree, inner.children[i], ids);
-        }
-        for (int i = 0; node instanceof Leaf leaf && leaf.mayHaveBlocks && i < leaf.count; i++) {
-            int ignored = leaf.copy(i, tree.memory.entries.clear());
-            if (Entries.block(tree.memory.entries.array(), 0) != 0) {
-                ids.remove(Entries.valueId(tree.memory.entries.array(), 0));
-            }
-        }
     }
 
     private void nameChildren(Inner parent) {
@@ -145,17 +132,15 @@ public final class WriteBack {
     }
 
     private void encode(Leaf leaf) {
-        leaf.releaseValues(sink, tree.memory);
-        EntryBytes entries = leaf.copy(0, leaf.count, tree.memory.entries.clear(), tree.memory);
-        page.addByte(0).addByte(0);
-        for (int at = 0; at < entries.size(); ) {
-            int head = Entries.head(entries.array(), at);
-            page.add(entries.array(), at, Entries.storedSize(head));
-            at += Entries.size(head);
-        }
+        EntryBytes ignored = leaf.copy(0, leaf.count, page.addByte(0).addByte(0), tree.memory);
     }
 
-    /** A node is about to be changed. The large values of a leaf are written now, because the change may free them. */
+    /** See {@link HeldValues#copy}. */
+    boolean copyValue(PageId id, EntryBytes into) {
+        return values != null && values.copy(id, into);
+    }
+
+    /** A node is about to be changed. */
     void preserve(Node node) {
         if (node.parent != null) {
             preserve(node.parent);
@@ -163,7 +148,6 @@ public final class WriteBack {
         if (node.isOwed && node instanceof Inner inner) {
             take(inner);
         } else if (node.isOwed && node instanceof Leaf leaf) {
-            leaf.releaseValues(sink, tree.memory);
             copies.add(new Leaf(leaf, tree.memory));
             leaf.isOwed = false;
         }
@@ -184,11 +168,14 @@ public final class WriteBack {
         leaf.isOwed = false;
     }
 
-    /** Writes one page. Returns false if none is left. */
+    /** Writes one page or large value. Returns false if none is left. */
     public boolean step() {
         if (!copies.isEmpty()) {
             write(copies.getFirst());
             copies.removeFirst().free(tree.memory);
+            return true;
+        }
+        if (values != null && values.writeFirst(sink)) {
             return true;
         }
         while (innerPages.isEmpty() && !owed.isEmpty()) {
@@ -238,6 +225,9 @@ public final class WriteBack {
     /** Its tree is being freed. */
     void abandon() {
         tree.writeBack = null;
+        if (values != null) {
+            values.free();
+        }
         while (!copies.isEmpty()) {
             copies.removeFirst().free(tree.memory);
         }
@@ -245,6 +235,9 @@ public final class WriteBack {
 
     /** The root has been stored. */
     public void end() {
+        if (values != null) {
+            values.free();
+        }
         tree.writeBack = null;
         // Ids of a later time cannot clash with these.
         tree.nextPageNumber = ResidentTree.FIRST_PAGE_NUMBER;

@@ -72,8 +72,7 @@ class BoundedReplayTest implements Patience, StoreListener {
                 .withSizes(64 << 10, 32 << 20, 1 << 20, segmentBytes);
         store = serves ? Store.openToServe(options, this) : Store.open(options, this);
         data = store.session();
-        residents = new ResidentSession(
-                store.residents(), (key, into, mayWait) -> TreeRecords.read(data, key, into, mayWait), this);
+        residents = new ResidentSession(store.residents(), this);
     }
 
     private void killAndStart() throws IOException {
@@ -112,7 +111,7 @@ class BoundedReplayTest implements Patience, StoreListener {
     }
 
     private void put(long number, int valueBytes) {
-        TreeHandle handle = new TreeHandle(residents);
+        TreeHandle handle = TreeRecords.handle(residents, data, tree);
         if (!handle.find(tree, CollectionType.LIST, null)) {
             TreeRecords records = new TreeRecords(data, tree, ++hlc, store.actor());
             records.tree.add(new EntryBytes().addByte(0), new byte[1], 0, 1);

@@ -65,12 +65,11 @@ class PacedWriteBackTest implements Patience {
     }
 
     private void putAll() {
-        ResidentSession session = new ResidentSession(
-                store.residents(), (key, into, mayWait) -> TreeRecords.read(data, key, into, mayWait), this);
+        ResidentSession session = new ResidentSession(store.residents(), this);
         for (int first = 0; first < ENTRIES; first += 100) {
             Record header = new Record();
             assertThat(TreeRecords.read(data, KEY, header, true)).isTrue();
-            TreeHandle handle = new TreeHandle(session);
+            TreeHandle handle = TreeRecords.handle(session, data, KEY);
             assertThat(handle.find(KEY, CollectionType.LIST, null) || handle.admit(KEY, header))
                     .isTrue();
             Tree tree = handle.change(++hlc);

@@ -288,9 +288,8 @@ class PurgedTombstoneReplayTest {
     }
 
     private void addInPlace(Key key) {
-        ResidentSession session = new ResidentSession(
-                store.residents(), (of, into, mayWait) -> TreeRecords.read(data, of, into, mayWait), PATIENT);
-        TreeHandle handle = new TreeHandle(session);
+        ResidentSession session = new ResidentSession(store.residents(), PATIENT);
+        TreeHandle handle = TreeRecords.handle(session, data, key);
         assertThat(handle.find(key, CollectionType.LIST, null) || handle.admit(key, header(key)))
                 .isTrue();
         handle.change(tick()).add(new EntryBytes().addByte('b'), new byte[] {'2'}, 0, 1);

@@ -117,8 +117,7 @@ class ResidentTreesPropertyTest {
             }
         });
         data = store.session();
-        residents = new ResidentSession(
-                store.residents(), (key, into, mayWait) -> TreeRecords.read(data, key, into, mayWait), PATIENT);
+        residents = new ResidentSession(store.residents(), PATIENT);
         history.clear();
         history.add(models);
     }
@@ -295,14 +294,14 @@ class ResidentTreesPropertyTest {
     // ---- in place
 
     private void transact(int firstTree) {
-        if (!hold(new TreeHandle(residents), firstTree)) {
+        if (!hold(TreeRecords.handle(residents, data, key(firstTree)), firstTree)) {
             residents.writeBack(key(firstTree), false);
             changeRecords(firstTree);
             return;
         }
         List<Model> committed = models;
         for (int commands = 1 + random.nextInt(3), tree = firstTree; commands > 0; commands--) {
-            TreeHandle handle = new TreeHandle(residents);
+            TreeHandle handle = TreeRecords.handle(residents, data, key(tree));
             if (hold(handle, tree)) {
                 List<Model> before = models;
                 int savepoint = residents.savepoint();
@@ -328,7 +327,7 @@ class ResidentTreesPropertyTest {
 
     /** A command may have one tree open twice. A scan must not go on with its copy of a leaf that has changed. */
     private void changeBesideScan(TreeHandle handle, int tree) {
-        TreeHandle other = new TreeHandle(residents);
+        TreeHandle other = TreeRecords.handle(residents, data, key(tree));
         Tree scan = random.nextInt(10) == 0 && hold(other, tree) ? other.read() : null;
         for (int rank = 0; scan != null && rank < Math.min(5, scan.count()); rank++) {
             assertThat(scan.seek(rank).keySize()).isPositive();

@@ -14,6 +14,7 @@ import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.MergeRule;
 import io.ringtail.engine.tree.Page;
 import io.ringtail.engine.tree.PageId;
+import io.ringtail.engine.tree.PageReader;
 import io.ringtail.engine.tree.PageStore;
 import io.ringtail.engine.tree.PagedTree;
 import io.ringtail.engine.tree.TreeShape;
@@ -73,6 +74,18 @@ final class TreeRecords implements PageStore {
         }
     }
 
+    /** A handle that reads the pages of one key from the store. */
+    static TreeHandle handle(ResidentSession session, StoreSession data, Key key) {
+        PageReader pages = id -> {
+            Record page = new Record();
+            if (!read(data, keyOf(key, id), page, true) || !page.isLive(0)) {
+                throw new IllegalStateException("a page is missing");
+            }
+            return ByteBuffer.wrap(page.value());
+        };
+        return new TreeHandle(session, pages, session);
+    }
+
     void save() {
         EntryBytes root = tree.save();
         ElementChanges change = new ElementChanges().begin(TYPE);
@@ -114,6 +127,10 @@ final class TreeRecords implements PageStore {
     }
 
     private Key keyOf(PageId id) {
+        return keyOf(key, id);
+    }
+
+    private static Key keyOf(Key key, PageId id) {
         return MemberKeys.set(new Key(), key, TYPE.id(), id.bytes(), 0, PageId.SIZE);
     }
 
