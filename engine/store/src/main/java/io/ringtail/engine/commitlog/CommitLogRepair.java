@@ -4,11 +4,7 @@ import io.ringtail.engine.io.CorruptionException;
 import io.ringtail.engine.io.DataVersion;
 import io.ringtail.engine.io.FileFooter;
 import io.ringtail.engine.io.FileSystem;
-import io.ringtail.engine.record.Key;
-import io.ringtail.engine.record.Record;
-import io.ringtail.engine.record.ValuePatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -52,8 +48,6 @@ public final class CommitLogRepair {
     private long savedEntries;
     private long lostBytes;
     private @Nullable SegmentWriter writer;
-    private final FrameBuffer frame = new FrameBuffer();
-    private final Copy copy = new Copy();
 
     private CommitLogRepair(FileSystem fileSystem, Path directory, boolean dryRun, boolean mayLoseAll) {
         this.fileSystem = fileSystem;
@@ -104,22 +98,14 @@ public final class CommitLogRepair {
     /** What is damaged in one segment, whatever comes before it. Changes nothing. */
     public static List<String> damagesOf(FileSystem fileSystem, Path segment, long id) throws IOException {
         CommitLogRepair dryRun = new CommitLogRepair(fileSystem, segment, true, false);
-        try {
-            if (fileSystem.size(segment) > LogFormat.FRAMES_OFFSET) {
-                dryRun.look(id, segment);
-            }
-        } finally {
-            dryRun.frame.close();
+        if (fileSystem.size(segment) > LogFormat.FRAMES_OFFSET) {
+            dryRun.look(id, segment);
         }
         return List.copyOf(dryRun.damages);
     }
 
     private Report repair() throws IOException {
-        try {
-            run();
-        } finally {
-            frame.close();
-        }
+        run();
         return new Report(List.copyOf(damages), savedFrames, savedEntries, lostBytes, List.copyOf(damaged));
     }
 
@@ -286,10 +272,11 @@ public final class CommitLogRepair {
     }
 
     private void copy(long id, Path path) throws IOException {
-        try (SegmentReader reader = SegmentReader.openDamaged(fileSystem, path, id, storeId)) {
+        try (SegmentReader reader = SegmentReader.openDamaged(fileSystem, path, id, storeId);
+                FrameBuffer frame = new FrameBuffer()) {
             long saved = 0;
             while (reader != null && (reader.next() || reader.skipDamage())) {
-                if (copyFrame(reader)) {
+                if (copyFrame(reader, frame)) {
                     saved += reader.frameSize();
                 }
             }
@@ -298,18 +285,18 @@ public final class CommitLogRepair {
         }
     }
 
-    private boolean copyFrame(SegmentReader reader) throws IOException {
+    private boolean copyFrame(SegmentReader reader, FrameBuffer frame) throws IOException {
         frame.reset();
         int entries;
         try {
-            entries = reader.replay(copy);
+            entries = reader.copyEntries(frame);
         } catch (CorruptionException e) {
             damages.add(String.valueOf(e.getMessage()));
             return false;
         }
         savedFrames++;
         savedEntries += entries;
-        if (!dryRun && !frame.isEmpty()) {
+        if (!dryRun && frame.size() > 0) {
             SegmentWriter target = writerFor(frame.frameSize());
             target.write(frame, 0, end);
             end = target.endPosition();
@@ -331,55 +318,5 @@ public final class CommitLogRepair {
             writer = now;
         }
         return now;
-    }
-
-    private final class Copy implements CommitLogReplay {
-        @Override
-        public void record(Key key, Record record) {
-            frame.add(key, record);
-        }
-
-        @Override
-        public void patch(Key key, ValuePatch patch) {
-            frame.addPatch(key, patch);
-        }
-
-        @Override
-        public void delta(Key key, ByteBuffer delta) {
-            frame.addDelta(key, delta.array(), delta.position(), delta.remaining());
-        }
-
-        @Override
-        public void clear(int database, long hlc) {
-            frame.addClear(database, hlc);
-        }
-
-        @Override
-        public void note(long id, byte[] note) {
-            frame.addNote(id, note);
-        }
-
-        @Override
-        public boolean quote(long noteId, int offset) {
-            frame.addQuote(noteId, offset, false);
-            return true;
-        }
-
-        @Override
-        public boolean header(Key key, HeaderEntry entry) {
-            frame.addHeader(key, entry);
-            return true;
-        }
-
-        @Override
-        public boolean abridgedNote(long id, byte[] abridged) {
-            frame.addAbridgedNote(id, abridged);
-            return true;
-        }
-
-        @Override
-        public void restart(long position) {
-            frame.addRestart(position);
-        }
     }
 }

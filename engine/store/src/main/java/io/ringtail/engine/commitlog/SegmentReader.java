@@ -188,11 +188,7 @@ final class SegmentReader implements Closeable {
 
     /** Moves to the frame that starts where the one before ended; false when there is none. */
     boolean next() throws IOException {
-        if (!isFrame(nextOffset)) {
-            return false;
-        }
-        take(nextOffset);
-        return true;
+        return tryTake(nextOffset);
     }
 
     /**
@@ -202,27 +198,15 @@ final class SegmentReader implements Closeable {
      */
     boolean skipDamage() throws IOException {
         for (long offset = nextOffset + 1; offset + FRAME_HEADER_SIZE <= limit; offset++) {
-            int at = load(offset, FRAME_HEADER_SIZE);
-            if (((long) LONG.get(window, at + LogFormat.MARK_OFFSET) ^ salt) == LogPosition.toLong(segmentId(), offset)
-                    && isFrame(offset)) {
-                take(offset);
+            if (tryTake(offset)) {
                 return true;
             }
         }
         return false;
     }
 
-    private void take(long offset) throws IOException {
-        int at = load(offset, FRAME_HEADER_SIZE);
-        frameOffset = offset;
-        frameSize = (int) INT.get(window, at + LogFormat.SIZE_OFFSET);
-        at = load(offset, frameSize);
-        synced = (long) LONG.get(window, at + LogFormat.SYNCED_OFFSET);
-        frameCrcs.update(window, at, 4);
-        nextOffset = offset + frameSize;
-    }
-
-    private boolean isFrame(long offset) throws IOException {
+    /** Moves to the frame at an offset; false if no whole frame is there. */
+    private boolean tryTake(long offset) throws IOException {
         if (limit - offset < FRAME_HEADER_SIZE) {
             return false;
         }
@@ -235,7 +219,15 @@ final class SegmentReader implements Closeable {
         }
         at = load(offset, size);
         int computed = Checksums.of(crc, window, at + LogFormat.SIZE_OFFSET, size - LogFormat.SIZE_OFFSET);
-        return computed == (int) INT.get(window, at);
+        if (computed != (int) INT.get(window, at)) {
+            return false;
+        }
+        frameOffset = offset;
+        frameSize = size;
+        synced = (long) LONG.get(window, at + LogFormat.SYNCED_OFFSET);
+        frameCrcs.update(window, at, 4);
+        nextOffset = offset + size;
+        return true;
     }
 
     /** Makes {@code [offset, offset + size)} of the file, which has it, stand in the window; returns where. */
@@ -305,6 +297,16 @@ final class SegmentReader implements Closeable {
         return frameSize >= FRAME_HEADER_SIZE + LINK_SIZE && window[at] == LogFormat.ENTRY_LINK
                 ? (long) LONG.get(window, at + 1)
                 : -1;
+    }
+
+    /** Checks the frame's entries, and adds them to another frame as they are, without the link. Returns how many. */
+    int copyEntries(FrameBuffer into) throws IOException {
+        int count = replay(new CommitLogReplay.Ignoring());
+        int start = load(frameOffset, frameSize);
+        int skipped = FRAME_HEADER_SIZE + (window[start + FRAME_HEADER_SIZE] == LogFormat.ENTRY_LINK ? LINK_SIZE : 0);
+        into.addEncoded(window, start + skipped, frameSize - skipped);
+        into.countEntries(count);
+        return count;
     }
 
     /** Hands over the frame's entries, in order; returns how many. */
