@@ -54,19 +54,9 @@ final class Differences implements CommitLogReplay, AutoCloseable {
         awaitedRestart = position;
     }
 
-    /** Tells the target {@link #recordsBegin} at a restart entry that {@link RestartAhead} has found. */
+    /** Tells the target {@link CommitLogReplay#recordsBegin} at a restart entry that {@link RestartAhead} has found. */
     void beginRecordsAtRestart(long position) {
         recordsRestart = position;
-    }
-
-    @Override
-    public long recordsFrom() {
-        return target.recordsFrom();
-    }
-
-    @Override
-    public void recordsBegin() {
-        target.recordsBegin();
     }
 
     private boolean hasBegun() {
@@ -152,16 +142,6 @@ final class Differences implements CommitLogReplay, AutoCloseable {
     @Override
     public void delta(Key key, ByteBuffer delta) throws IOException {
         target.delta(key, delta);
-    }
-
-    @Override
-    public void frame(long position) {
-        target.frame(position);
-    }
-
-    @Override
-    public void progress(long readBytes, long totalBytes) {
-        target.progress(readBytes, totalBytes);
     }
 
     @Override

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class Recovery {
     private final LogContext log;
     private final long replayFrom;
-    private final Differences target;
+    private final CommitLogReplay target;
+    private final Differences differences;
 
     private final RecoveredLog found = new RecoveredLog();
     private final List<Path> deletable = new ArrayList<>();
@@ -48,12 +49,16 @@ final class Recovery {
     private long readBytes;
     private long totalBytes;
 
-    private @Nullable Path holeFile;
-    private long holePosition = -1;
-    private String holeReason = "";
+    private @Nullable Hole hole;
     private long cutFrames;
-    private @Nullable Path footerlessFile;
-    private long footerlessPosition;
+    private @Nullable Hole footerless;
+
+    /** A place where the frames do not go on. */
+    private record Hole(Path file, long position, String reason) {
+        long offset() {
+            return LogPosition.of(position).offset();
+        }
+    }
 
     /** A segment on disk. */
     record Segment(Path path, long size, boolean sealed, long framesEnd, int contentChecksum) {}
@@ -61,18 +66,19 @@ final class Recovery {
     private Recovery(LogContext log, LogPosition replayFrom, CommitLogReplay target) {
         this.log = log;
         this.replayFrom = replayFrom.toLong();
-        this.target = new Differences(target, _ -> baselessCount++);
+        this.target = target;
+        this.differences = new Differences(target, _ -> baselessCount++);
         found.end = this.replayFrom;
         found.lastId = replayFrom.segmentId();
     }
 
     static RecoveredLog run(LogContext log, LogPosition replayFrom, CommitLogReplay target) throws IOException {
         Recovery recovery = new Recovery(log, replayFrom, target);
-        try (Differences _ = recovery.target) {
+        try (Differences _ = recovery.differences) {
             recovery.readAll(replayFrom.segmentId());
             recovery.judge();
             recovery.tidy();
-            new MisnamedSegments(log, recovery.target, recovery.found).bringBack(recovery.misnamed);
+            new MisnamedSegments(log, recovery.differences, recovery.found).bringBack(recovery.misnamed);
         }
         if (recovery.baselessCount > 0) {
             log.listener().basesMissing(recovery.baselessCount);
@@ -83,7 +89,7 @@ final class Recovery {
     /** Replays and judges the log as {@link #run} does, and changes no file. */
     static void rehearse(LogContext log, LogPosition replayFrom, CommitLogReplay target) throws IOException {
         Recovery recovery = new Recovery(log, replayFrom, target);
-        try (Differences _ = recovery.target) {
+        try (Differences _ = recovery.differences) {
             recovery.readAll(replayFrom.segmentId());
             recovery.judge();
         }
@@ -105,7 +111,7 @@ final class Recovery {
                 log.listener().unknownFile(file);
             }
         }
-        target.beginAtRestart(RestartAhead.find(log.files(), files, replayFrom));
+        differences.beginAtRestart(RestartAhead.find(log.files(), files, replayFrom));
         findRecordsStart(files);
         for (var file : files.entrySet()) {
             if (file.getKey() < firstId) {
@@ -122,7 +128,7 @@ final class Recovery {
         long from = target.recordsFrom();
         if (from > replayFrom && !isRepaired) {
             long restart = RestartAhead.find(log.files(), files, from);
-            target.beginRecordsAtRestart(restart);
+            differences.beginRecordsAtRestart(restart);
             recordsFromFrame = restart == LogFormat.NO_POSITION ? from : Long.MAX_VALUE;
         }
     }
@@ -142,7 +148,7 @@ final class Recovery {
             } else if (reader.isSealed() && !reader.contentMatchesFooter()) {
                 throw new CorruptionException(path, framesEnd, "the footer is not that of these frames");
             }
-            if (frames > 0 && (holePosition < 0 || (holePosition >>> 32) == id)) {
+            if (frames > 0 && (hole == null || (hole.position >>> 32) == id)) {
                 found.segments.put(id, new Segment(path, reader.fileSize(), reader.isSealed(), framesEnd, checksum));
             } else {
                 deletable.add(path);
@@ -169,7 +175,7 @@ final class Recovery {
                 checkLink(reader);
                 first = false;
             }
-            if (holePosition >= 0) {
+            if (hole != null) {
                 cutFrames++;
                 found.cutBytes += reader.frameSize();
                 continue;
@@ -180,7 +186,7 @@ final class Recovery {
             if (reader.position() >= replayFrom) {
                 target.frame(reader.position());
                 found.frameCount++;
-                found.entryCount += reader.replay(target);
+                found.entryCount += reader.replay(differences);
             }
             readBytes += reader.frameSize();
             target.progress(readBytes, totalBytes);
@@ -198,7 +204,7 @@ final class Recovery {
             throw new CorruptionException(reader.path(), reader.frameOffset(),
                     "first frame of a segment without a link");
         }
-        if (holePosition >= 0 || (endIsKnown ? link == found.end : link <= replayFrom)) {
+        if (hole != null || (endIsKnown ? link == found.end : link <= replayFrom)) {
             return;
         }
         if (link < found.end) {
@@ -207,14 +213,8 @@ final class Recovery {
                     reader.frameOffset(),
                     "continues the log at " + LogPosition.of(link) + ", which ended at " + LogPosition.of(found.end));
         }
-        hole(reader.path(), found.end, "the frames from " + LogPosition.of(found.end) + " to "
+        hole = new Hole(reader.path(), found.end, "the frames from " + LogPosition.of(found.end) + " to "
                 + LogPosition.of(link) + " are missing");
-    }
-
-    private void hole(Path file, long position, String reason) {
-        holeFile = file;
-        holePosition = position;
-        holeReason = reason;
     }
 
     /** At {@code offset} stands no frame: looks whether any follow, and what they say. */
@@ -230,34 +230,29 @@ final class Recovery {
             cutFrames++;
         }
         found.cutBytes += reader.limit() - offset;
-        if (holePosition >= 0) {
+        if (hole != null) {
             return;
         }
         if (framesFollow || frames == 0) {
-            hole(reader.path(), frames == 0 ? found.end : position,
+            hole = new Hole(reader.path(), frames == 0 ? found.end : position,
                     "frame damaged or cut at " + reader.path() + ":" + offset);
-        } else if (footerlessFile == null) {
+        } else if (footerless == null) {
             // Perhaps only half a footer: it is a hole when the next segment does not link to here.
-            footerlessFile = reader.path();
-            footerlessPosition = position;
+            footerless = new Hole(reader.path(), position, "neither a frame nor a footer");
         }
     }
 
     private void judge() throws CorruptionException {
-        if (footerlessFile != null && maxSynced > footerlessPosition) {
-            throw new CorruptionException(
-                    footerlessFile,
-                    LogPosition.of(footerlessPosition).offset(),
-                    "neither a frame nor a footer, and later frames say that the log was durable up to "
-                            + LogPosition.of(maxSynced));
-        }
-        if (holeFile != null && maxSynced > holePosition) {
-            throw new CorruptionException(
-                    holeFile,
-                    LogPosition.of(holePosition).offset(),
-                    holeReason + ", and later frames say that the log was durable up to " + LogPosition.of(maxSynced));
-        }
+        requireNeverDurable(footerless);
+        requireNeverDurable(hole);
         requireKnownEnd();
+    }
+
+    private void requireNeverDurable(@Nullable Hole missing) throws CorruptionException {
+        if (missing != null && maxSynced > missing.position) {
+            String witness = ", and later frames say that the log was durable up to " + LogPosition.of(maxSynced);
+            throw new CorruptionException(missing.file, missing.offset(), missing.reason + witness);
+        }
     }
 
     /**
@@ -281,12 +276,9 @@ final class Recovery {
      * Cuts, deletes and seals, so that every segment kept is whole and durable; then a crash changes nothing any more.
      */
     private void tidy() throws IOException {
-        if (found.cutBytes > 0) {
-            Path file = holeFile != null ? holeFile : footerlessFile;
-            if (file != null) {
-                long position = holeFile != null ? holePosition : footerlessPosition;
-                log.listener().tornTailCut(file, LogPosition.of(position).offset(), found.cutBytes, cutFrames);
-            }
+        Hole cut = hole != null ? hole : footerless;
+        if (found.cutBytes > 0 && cut != null) {
+            log.listener().tornTailCut(cut.file, cut.offset(), found.cutBytes, cutFrames);
         }
         for (Path file : deletable) {
             log.files().delete(file);
