@@ -269,7 +269,8 @@ final class Compactor {
                         continue;
                     }
                     if (hasAny(table, ranges)) {
-                        CompactionTask task = new CompactionTask(CompactionTask.Kind.DISCARD, -1, List.of(TableInfo.of(table)));
+                        CompactionTask task =
+                                new CompactionTask(CompactionTask.Kind.DISCARD, List.of(TableInfo.of(table)));
                         return execute(task, view, installer.horizon(view, null), ranges, wanted);
                     }
                     without.add(table.fileId());

@@ -101,11 +101,8 @@ final class View implements AutoCloseable {
      * What may be taken for all there is when tables are merged, or when the memtable {@code flushed} is written out.
      */
     Horizon horizon(@Nullable MemtableHandle flushed, long nowMillis, TombstoneRule rule) {
-        long[] floorOf = new long[Key.MAX_DATABASES];
-        for (int database = 0; database < floors.size(); database++) {
-            floorOf[database] = floors.of(database);
-        }
-        return new Horizon(nowMillis, minHlcApartFrom(flushed), this::isInMemtables, floorOf, rule, entriesInMemtables());
+        return new Horizon(
+                nowMillis, minHlcApartFrom(flushed), this::isInMemtables, floors, rule, entriesInMemtables());
     }
 
     private boolean isInMemtables(Key key) {
@@ -159,15 +156,7 @@ final class View implements AutoCloseable {
 
     /** Takes a reference; false when the view has been given up already, and a newer one stands in its place. */
     boolean tryRetain() {
-        while (true) {
-            int count = references.get();
-            if (count == 0) {
-                return false;
-            }
-            if (references.compareAndSet(count, count + 1)) {
-                return true;
-            }
-        }
+        return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
     /** Gives a reference back. The last one has the reclaimer free the view. */

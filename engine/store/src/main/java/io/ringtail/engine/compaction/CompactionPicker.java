@@ -43,7 +43,7 @@ public final class CompactionPicker {
                 .filter(table -> isCleared(table, horizon) || hasEnded(table, tables, options, horizon))
                 .toList();
         if (!useless.isEmpty()) {
-            return Optional.of(new CompactionTask(CompactionTask.Kind.DROP, -1, useless));
+            return Optional.of(new CompactionTask(CompactionTask.Kind.DROP, useless));
         }
         Optional<CompactionTask> merge = pickMerge(idle, options);
         return merge.isPresent() ? merge : pickGarbage(idle, tables, options, horizon);
@@ -55,7 +55,7 @@ public final class CompactionPicker {
     private static boolean isCleared(TableInfo table, Horizon horizon) {
         for (int database = 0; database < 256; database++) {
             boolean present = (table.databases()[database >>> 6] >>> database & 1) != 0;
-            if (present && Long.compareUnsigned(horizon.clearFloors()[database], table.maxHlc()) < 0) {
+            if (present && Long.compareUnsigned(horizon.clearFloors().of(database), table.maxHlc()) < 0) {
                 return false;
             }
         }
@@ -120,7 +120,7 @@ public final class CompactionPicker {
                     inputs = List.of(garbage.table);
                 }
                 if (!inputs.isEmpty()) {
-                    best = new CompactionTask(CompactionTask.Kind.GARBAGE, -1, inputs);
+                    best = new CompactionTask(CompactionTask.Kind.GARBAGE, inputs);
                     bestShare = garbage.share();
                 }
             }
@@ -221,14 +221,13 @@ public final class CompactionPicker {
     // ---- too many
 
     private static Optional<CompactionTask> pickMerge(List<TableInfo> idle, CompactionOptions options) {
-        List<List<TableInfo>> levels = byLevel(idle, options);
         CompactionTask best = null;
         int bestOverlap = options.threshold() - 1;
-        for (int level = 0; level < levels.size(); level++) {
-            List<TableInfo> crowd = mostOverlapping(levels.get(level));
+        for (List<TableInfo> level : byLevel(idle, options)) {
+            List<TableInfo> crowd = mostOverlapping(level);
             if (crowd.size() > bestOverlap) {
                 bestOverlap = crowd.size();
-                best = new CompactionTask(CompactionTask.Kind.MERGE, level, inputs(crowd, levels.get(level), options));
+                best = new CompactionTask(CompactionTask.Kind.MERGE, inputs(crowd, level, options));
             }
         }
         return Optional.ofNullable(best);

@@ -1,5 +1,6 @@
 package io.ringtail.engine.compaction;
 
+import io.ringtail.engine.compaction.SlicePlan.Slice;
 import io.ringtail.engine.io.Courtesy;
 import io.ringtail.engine.io.FileSystem;
 import io.ringtail.engine.io.ThreadNice;
@@ -10,7 +11,6 @@ import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.TokenRanges;
 import io.ringtail.engine.sstable.Sstable;
 import io.ringtail.engine.sstable.SstableFiles;
-import io.ringtail.engine.sstable.SstableProperties;
 import io.ringtail.engine.sstable.SstableWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -132,10 +132,7 @@ public final class CompactionRunner {
             for (Sstable input : inputs) {
                 cursors.add(input.cursor(range.fromToken(), range.throughToken()));
             }
-            try (MergingCursor merged = new MergingCursor(cursors)) {
-                cursors.clear();
-                return copy(merged, purge, shadows, kept);
-            }
+            return copy(new MergingCursor(cursors), purge, shadows, kept);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } catch (OutOfMemoryError e) {
@@ -223,7 +220,7 @@ public final class CompactionRunner {
         return isCancelled.get() ? -1 : bytes;
     }
 
-    private SlicePlan planOf(List<Sstable> inputs, Shares.Range range) {
+    private List<Slice> planOf(List<Sstable> inputs, Shares.Range range) {
         return SlicePlan.of(
                 (from, through) -> {
                     long first = Long.compareUnsigned(from, range.fromToken()) > 0 ? from : range.fromToken();
@@ -284,7 +281,7 @@ public final class CompactionRunner {
     /** The tables that one share has written so far. Closing it deletes them. */
     private final class Outputs implements Sink, AutoCloseable {
         private final List<CompactionResult.Output> done = new ArrayList<>();
-        private final SlicePlan plan;
+        private final List<Slice> plan;
         private int slice;
         private long estimated;
         private long written;
@@ -292,14 +289,14 @@ public final class CompactionRunner {
         private @Nullable SstableWriter writer;
         private long fileId;
 
-        Outputs(SlicePlan plan) {
+        Outputs(List<Slice> plan) {
             this.plan = plan;
         }
 
         @Override
         public void add(Key key, Record record) throws IOException {
             if (writer != null && mustSplitBefore(writer, key, record)) {
-                finishTable(writer);
+                finish();
             }
             if (writer == null) {
                 skipSlices(key);
@@ -319,7 +316,7 @@ public final class CompactionRunner {
             if (slices) {
                 long soFar = written + writer.bytes();
                 double shrinkage = Math.min(1, (double) soFar / Math.max(1, estimated));
-                if (writer.bytes() + plan.bytes(slice) * shrinkage > options.targetTableBytes()) {
+                if (writer.bytes() + plan.get(slice).bytes() * shrinkage > options.targetTableBytes()) {
                     return true;
                 }
             }
@@ -329,23 +326,19 @@ public final class CompactionRunner {
         /** Moves on to the key's slice; whether that is another than before. */
         private boolean skipSlices(Key key) {
             int before = slice;
-            while (slice + 1 < plan.count() && Long.compareUnsigned(plan.start(slice + 1), key.token()) <= 0) {
-                estimated += plan.bytes(slice++);
+            while (slice + 1 < plan.size() && Long.compareUnsigned(plan.get(slice + 1).start(), key.token()) <= 0) {
+                estimated += plan.get(slice++).bytes();
             }
             return slice != before;
         }
 
-        private void finishTable(SstableWriter finishing) throws IOException {
-            SstableProperties properties = finishing.finish();
-            Path path = SstableFiles.path(directory, fileId);
-            done.add(new CompactionResult.Output(fileId, path, properties));
-            written += files.size(path);
-            writer = null;
-        }
-
+        /** Ends the table that is being written, if there is one. */
         void finish() throws IOException {
             if (writer != null) {
-                finishTable(writer);
+                Path path = SstableFiles.path(directory, fileId);
+                done.add(new CompactionResult.Output(fileId, path, writer.finish()));
+                written += files.size(path);
+                writer = null;
             }
         }
 

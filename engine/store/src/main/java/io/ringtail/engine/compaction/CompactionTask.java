@@ -5,10 +5,9 @@ import java.util.List;
 /**
  * A piece of work for a {@link CompactionRunner}. Immutable.
  *
- * @param level of the inputs; -1 for the kinds that do not go by level
  * @param inputs replaced by the outputs
  */
-public record CompactionTask(Kind kind, int level, List<TableInfo> inputs) {
+public record CompactionTask(Kind kind, List<TableInfo> inputs) {
     /** Why it is done. */
     public enum Kind {
         /** Nothing in the inputs is of use any more: they are dropped unread. */

@@ -1,5 +1,6 @@
 package io.ringtail.engine.compaction;
 
+import io.ringtail.engine.record.ClearFloors;
 import io.ringtail.engine.record.Key;
 import java.util.function.Predicate;
 
@@ -14,19 +15,14 @@ import java.util.function.Predicate;
  *     they are empty
  * @param inMemtables whether any memtable not yet flushed to a live table has anything of a key; asked only for as long
  * as the task runs
- * @param clearFloors element d: everything in database d that is not later is void; 0 when it was never cleared
+ * @param clearFloors everything in a database that is not later than its floor is void
  * @param memtableEntries how many entries those memtables have, or more
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
-public record Horizon(long nowMillis, long memtableMinHlc, Predicate<Key> inMemtables, long[] clearFloors, TombstoneRule rule, long memtableEntries) {
+public record Horizon(
+        long nowMillis, long memtableMinHlc, Predicate<Key> inMemtables, ClearFloors clearFloors, TombstoneRule rule,
+        long memtableEntries) {
     /** The bits of a hybrid logical time below its milliseconds. */
     private static final int HLC_COUNTER_BITS = 16;
-
-    public Horizon {
-        if (clearFloors.length != 256) {
-            throw new IllegalArgumentException("clear floors of " + clearFloors.length + " databases, not 256");
-        }
-    }
 
     /** The last hybrid logical time within a millisecond. */
     static long lastHlcOf(long millis) {

@@ -80,7 +80,7 @@ final class Purge {
         if (discarded.contains(key)) {
             return null;
         }
-        long floor = horizon.clearFloors()[key.database()];
+        long floor = horizon.clearFloors().of(key.database());
         if (floor != 0 && merged.forgetThrough(floor).isEmpty()) {
             return null;
         }

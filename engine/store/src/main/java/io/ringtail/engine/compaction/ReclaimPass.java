@@ -78,7 +78,7 @@ public final class ReclaimPass {
         endedNanos = nanos.getAsLong();
         readBytes += table.bytes();
         return 1 - kept >= (isShort ? GAIN_MIN_WHEN_SHORT : GAIN_MIN) && kept * table.bytes() <= roomBytes
-                ? Optional.of(new CompactionTask(CompactionTask.Kind.RECLAIM, -1, List.of(TableInfo.of(table))))
+                ? Optional.of(new CompactionTask(CompactionTask.Kind.RECLAIM, List.of(TableInfo.of(table))))
                 : Optional.empty();
     }
 }

@@ -69,7 +69,7 @@ final class Shadows {
         merged.clear();
         long filterHash = key.filterHash();
         for (Sstable table : others) {
-            if (table.mayContain(key, filterHash) && table.get(key, filterHash, found, true) == Lookup.FOUND) {
+            if (table.get(key, filterHash, found, true) == Lookup.FOUND) {
                 merged.merge(found).detach();
             }
         }

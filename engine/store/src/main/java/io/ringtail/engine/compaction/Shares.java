@@ -1,5 +1,6 @@
 package io.ringtail.engine.compaction;
 
+import io.ringtail.engine.compaction.SlicePlan.Slice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,21 +46,18 @@ public record Shares(@Nullable ThreadFactory threads, int countMax) {
     }
 
     /** Runs of whole slices, with about equal bytes. Together they cover the ring. */
-    List<Range> of(SlicePlan plan) {
-        long total = 0;
-        for (int slice = 0; slice < plan.count(); slice++) {
-            total += plan.bytes(slice);
-        }
+    List<Range> of(List<Slice> plan) {
+        long total = plan.stream().mapToLong(Slice::bytes).sum();
         int count = countFor(total);
         List<Range> ranges = new ArrayList<>();
         long from = 0;
         long before = 0;
-        for (int slice = 0; slice < plan.count(); slice++) {
+        for (Slice slice : plan) {
             if (before > 0 && before < total && before * count >= total * (ranges.size() + 1)) {
-                ranges.add(new Range(from, plan.start(slice) - 1));
-                from = plan.start(slice);
+                ranges.add(new Range(from, slice.start() - 1));
+                from = slice.start();
             }
-            before += plan.bytes(slice);
+            before += slice.bytes();
         }
         ranges.add(new Range(from, -1));
         return ranges;

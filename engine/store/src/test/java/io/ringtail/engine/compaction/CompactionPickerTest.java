@@ -2,6 +2,7 @@ package io.ringtail.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.engine.record.ClearFloors;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.sstable.SstableOptions;
 import java.nio.ByteBuffer;
@@ -19,7 +20,7 @@ class CompactionPickerTest {
     private static final long MIB = 1 << 20;
     private static final long NOW = 10_000_000;
     private final List<TableInfo> tables = new ArrayList<>();
-    private final long[] floors = new long[256];
+    private ClearFloors floors = ClearFloors.NONE;
     private long nextFileId = 1;
 
     private static CompactionOptions options(int scaling) {
@@ -162,9 +163,9 @@ class CompactionPickerTest {
     @Test
     void aClearedTableIsDropped() {
         table(64, 0, 1);
-        floors[0] = 99;
+        floors = floors.raise(0, 99);
         assertThat(pick(options(2), Set.of())).isEqualTo("nothing");
-        floors[0] = 100;
+        floors = floors.raise(0, 100);
         assertThat(pick(options(2), Set.of())).isEqualTo("DROP [1]");
     }
 

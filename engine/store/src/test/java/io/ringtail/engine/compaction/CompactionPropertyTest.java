@@ -3,6 +3,7 @@ package io.ringtail.engine.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.ClearFloors;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.sstable.Compression;
@@ -24,7 +25,7 @@ class CompactionPropertyTest {
     private static final Path DIRECTORY = Path.of("/store");
 
     private final TreeMap<byte[], Record> model = new TreeMap<>(Arrays::compareUnsigned);
-    private final long[] floors = new long[256];
+    private ClearFloors floors = ClearFloors.NONE;
     private long nowMillis = 1_000_000;
     private int counter;
 
@@ -54,7 +55,7 @@ class CompactionPropertyTest {
                     nowMillis += random.nextInt(3);
                 }
                 if (random.nextInt(12) == 0) {
-                    floors[1] = hlc();
+                    floors = floors.raise(1, hlc());
                 }
                 if (frozen.isEmpty() && random.nextInt(4) == 0) {
                     // It waits for its flush while later memtables are flushed before it.
@@ -78,7 +79,7 @@ class CompactionPropertyTest {
                 do {
                     done = tables.compact(new Horizon(
                             nowMillis, memtableMinHlc, key -> isIn(key, memtable, frozen),
-                            floors.clone(), rule, Long.MAX_VALUE));
+                            floors, rule, Long.MAX_VALUE));
                     assertThat(++tasks).as("seed %d: compaction comes to an end", seed).isLessThan(200);
                 } while (done.isPresent() && random.nextInt(10) > 0);
                 TreeMap<byte[], Record> unflushed = new TreeMap<>(frozen);
@@ -168,7 +169,7 @@ class CompactionPropertyTest {
         if (record == null || !record.hasValue()) {
             return none;
         }
-        return Long.compareUnsigned(record.hlc(), floors[database]) <= 0 ? none : record;
+        return Long.compareUnsigned(record.hlc(), floors.of(database)) <= 0 ? none : record;
     }
 
     private void requireSameAsModel(long seed, TableSet tables, TreeMap<byte[], Record> memtable) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.io.SimulatedFileSystem.Operation;
+import io.ringtail.engine.record.ClearFloors;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
@@ -46,7 +47,7 @@ class CompactionRunnerTest {
     }
 
     private static Horizon horizon(long nowMillis) {
-        return new Horizon(nowMillis, -1, key -> false, new long[256], TombstoneRule.ALONE, Long.MAX_VALUE);
+        return new Horizon(nowMillis, -1, key -> false, ClearFloors.NONE, TombstoneRule.ALONE, Long.MAX_VALUE);
     }
 
     private static byte[] key(String userKey) {
@@ -68,7 +69,7 @@ class CompactionRunnerTest {
 
     private CompactionTask all() {
         return new CompactionTask(
-                CompactionTask.Kind.MERGE, 0, tables.tables.stream().map(TableInfo::of).toList());
+                CompactionTask.Kind.MERGE, tables.tables.stream().map(TableInfo::of).toList());
     }
 
     @ParameterizedTest
@@ -160,7 +161,7 @@ class CompactionRunnerTest {
         Sstable older = flush();
         memtable.put(key("k"), new Record().setTombstone(2, 1));
         Sstable newer = flush();
-        tables.run(new CompactionTask(CompactionTask.Kind.MERGE, 0, List.of(TableInfo.of(newer))), horizon(0));
+        tables.run(new CompactionTask(CompactionTask.Kind.MERGE, List.of(TableInfo.of(newer))), horizon(0));
         assertThat(tables.read(key("k")).isTombstone()).isTrue();
         assertThat(tables.tables).contains(older).hasSize(2);
         tables.run(all(), horizon(0));
@@ -174,7 +175,7 @@ class CompactionRunnerTest {
         Sstable value = flush();
         memtable.put(key("k"), new Record().setExpiry(15L << 16, 1, 0));
         flush();
-        tables.run(new CompactionTask(CompactionTask.Kind.MERGE, 0, List.of(TableInfo.of(value))), horizon(1000));
+        tables.run(new CompactionTask(CompactionTask.Kind.MERGE, List.of(TableInfo.of(value))), horizon(1000));
         assertThat(tables.read(key("k")).isLive(1000)).as("PERSIST came before the end").isTrue();
         tables.run(all(), horizon(1000));
         assertThat(tables.read(key("k")).isLive(1000)).isTrue();

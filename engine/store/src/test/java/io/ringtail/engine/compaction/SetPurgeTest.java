@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.ringtail.engine.io.SimulatedFileSystem;
+import io.ringtail.engine.record.ClearFloors;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
@@ -51,7 +52,7 @@ class SetPurgeTest {
     }
 
     private Horizon horizon(long nowMillis, TombstoneRule rule) {
-        return new Horizon(nowMillis, memtableMinHlc, inMemtables, new long[256], rule, Long.MAX_VALUE);
+        return new Horizon(nowMillis, memtableMinHlc, inMemtables, ClearFloors.NONE, rule, Long.MAX_VALUE);
     }
 
     private byte[] header() {
@@ -100,7 +101,8 @@ class SetPurgeTest {
 
     private void merge(TombstoneRule rule, long nowMillis, Sstable... inputs) throws IOException {
         List<TableInfo> infos = Arrays.stream(inputs).map(TableInfo::of).toList();
-        assertThat(tables.run(new CompactionTask(CompactionTask.Kind.MERGE, 0, infos), horizon(nowMillis, rule))).isPresent();
+        assertThat(tables.run(new CompactionTask(CompactionTask.Kind.MERGE, infos), horizon(nowMillis, rule)))
+                .isPresent();
     }
 
     private void mergeAll(TombstoneRule rule) throws IOException {
