@@ -1,11 +1,8 @@
 package io.ringtail.engine.io;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -29,32 +26,23 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
     /** Bytes. */
     public static final int SIZE = 32;
 
-    private static final byte[] MAGIC = "LIATGNIR".getBytes(StandardCharsets.US_ASCII);
-    private static final int FILE_ID_OFFSET = 8;
-    private static final int CHECKSUM_OFFSET = 16;
+    private static final long MAGIC = ByteBuffer.wrap("LIATGNIR".getBytes(StandardCharsets.US_ASCII)).getLong();
     private static final int MAGIC_OFFSET = 20;
     private static final int CRC_OFFSET = 28;
 
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final long MAGIC_BITS = (long) LONG.get(MAGIC, 0);
-
     /** The bytes of a footer. */
     public static byte[] encode(long contentSize, long fileId, int contentChecksum) {
-        byte[] footer = new byte[SIZE];
-        LONG.set(footer, 0, contentSize);
-        LONG.set(footer, FILE_ID_OFFSET, fileId);
-        INT.set(footer, CHECKSUM_OFFSET, contentChecksum);
-        System.arraycopy(MAGIC, 0, footer, MAGIC_OFFSET, MAGIC.length);
-        INT.set(footer, CRC_OFFSET, Checksums.of(footer, 0, CRC_OFFSET));
-        return footer;
+        ByteBuffer footer = ByteBuffer.allocate(SIZE);
+        footer.putLong(contentSize).putLong(fileId).putInt(contentChecksum).putLong(MAGIC);
+        return footer.putInt(Checksums.of(footer.array(), 0, CRC_OFFSET)).array();
     }
 
     /** Whether {@code bytes} begin with the magic and checksum of a footer, whatever it says. */
     public static boolean isFooter(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
         return bytes.length >= SIZE
-                && Arrays.equals(bytes, MAGIC_OFFSET, MAGIC_OFFSET + MAGIC.length, MAGIC, 0, MAGIC.length)
-                && (int) INT.get(bytes, CRC_OFFSET) == Checksums.of(bytes, 0, CRC_OFFSET);
+                && in.getLong(MAGIC_OFFSET) == MAGIC
+                && in.getInt(CRC_OFFSET) == Checksums.of(bytes, 0, CRC_OFFSET);
     }
 
     /**
@@ -62,7 +50,7 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
      * read. Reads eight bytes.
      */
     public static boolean isAtEndOf(Region file) {
-        return file.getLong(file.size() - SIZE + MAGIC_OFFSET) == MAGIC_BITS;
+        return file.getLong(file.size() - SIZE + MAGIC_OFFSET) == MAGIC;
     }
 
     /**
@@ -77,16 +65,17 @@ public record FileFooter(long contentSize, long fileId, int contentChecksum) {
         if (bytes.length < SIZE || offset < 0) {
             throw new CorruptionException(file, Math.max(0, offset), "file of " + fileSize + " bytes has no footer");
         }
-        if (!Arrays.equals(bytes, MAGIC_OFFSET, MAGIC_OFFSET + MAGIC.length, MAGIC, 0, MAGIC.length)) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        if (in.getLong(MAGIC_OFFSET) != MAGIC) {
             throw new CorruptionException(file, offset, "no footer at the end: the file was cut or never sealed");
         }
-        int stored = (int) INT.get(bytes, CRC_OFFSET);
+        int stored = in.getInt(CRC_OFFSET);
         Checksums.require("file footer", stored, Checksums.of(bytes, 0, CRC_OFFSET), file, offset + CRC_OFFSET);
-        long contentSize = (long) LONG.get(bytes, 0);
+        long contentSize = in.getLong();
         if (contentSize != offset) {
             throw new CorruptionException(
                     file, offset, "footer is at " + offset + " but says the content is " + contentSize + " bytes");
         }
-        return new FileFooter(contentSize, (long) LONG.get(bytes, FILE_ID_OFFSET), (int) INT.get(bytes, CHECKSUM_OFFSET));
+        return new FileFooter(contentSize, in.getLong(), in.getInt());
     }
 }

@@ -1,8 +1,6 @@
 package io.ringtail.engine.io;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -33,13 +31,8 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
     private static final byte[] MAGIC = "RINGTAIL".getBytes(StandardCharsets.US_ASCII);
     private static final int TYPE_OFFSET = 8;
     private static final int VERSION_OFFSET = 12;
-    private static final int STORE_ID_OFFSET = 16;
-    private static final int FILE_ID_OFFSET = 24;
     private static final int ZERO_OFFSET = 32;
     private static final int CRC_OFFSET = 36;
-
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /** The bytes of a header. */
     public static byte[] encode(String type, int version, long storeId, long fileId) {
@@ -47,14 +40,9 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
         if (name.length != 4) {
             throw new IllegalArgumentException("file type '" + type + "', must be 4 ASCII characters");
         }
-        byte[] header = new byte[SIZE];
-        System.arraycopy(MAGIC, 0, header, 0, MAGIC.length);
-        System.arraycopy(name, 0, header, TYPE_OFFSET, name.length);
-        INT.set(header, VERSION_OFFSET, version);
-        LONG.set(header, STORE_ID_OFFSET, storeId);
-        LONG.set(header, FILE_ID_OFFSET, fileId);
-        INT.set(header, CRC_OFFSET, Checksums.of(header, 0, CRC_OFFSET));
-        return header;
+        ByteBuffer header = ByteBuffer.allocate(SIZE).put(MAGIC).put(name).putInt(version);
+        header.putLong(storeId).putLong(fileId);
+        return header.putInt(CRC_OFFSET, Checksums.of(header.array(), 0, CRC_OFFSET)).array();
     }
 
     /**
@@ -71,16 +59,14 @@ public record FileHeader(String type, int version, long storeId, long fileId) {
         if (!Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw new CorruptionException(file, 0, "not a file of Ringtail: it does not begin with RINGTAIL");
         }
-        int stored = (int) INT.get(bytes, CRC_OFFSET);
+        ByteBuffer in = ByteBuffer.wrap(bytes).position(VERSION_OFFSET);
+        int stored = in.getInt(CRC_OFFSET);
         Checksums.require("file header", stored, Checksums.of(bytes, 0, CRC_OFFSET), file, CRC_OFFSET);
-        if ((int) INT.get(bytes, ZERO_OFFSET) != 0) {
+        if (in.getInt(ZERO_OFFSET) != 0) {
             throw new CorruptionException(file, ZERO_OFFSET, "file header field that must be zero is not");
         }
-        return new FileHeader(
-                new String(bytes, TYPE_OFFSET, 4, StandardCharsets.US_ASCII),
-                (int) INT.get(bytes, VERSION_OFFSET),
-                (long) LONG.get(bytes, STORE_ID_OFFSET),
-                (long) LONG.get(bytes, FILE_ID_OFFSET));
+        String type = new String(bytes, TYPE_OFFSET, 4, StandardCharsets.US_ASCII);
+        return new FileHeader(type, in.getInt(), in.getLong(), in.getLong());
     }
 
     /**

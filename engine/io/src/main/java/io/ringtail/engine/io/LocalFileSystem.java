@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -190,12 +189,9 @@ public final class LocalFileSystem implements FileSystem {
 
     @Override
     public long totalBytes(Path directory) throws IOException {
-        try {
-            long total = Files.getFileStore(directory).getTotalSpace();
-            return total > 0 ? total : Long.MAX_VALUE;
-        } catch (IOException e) {
-            throw typed(directory, "size of the file system of", e, 0);
-        }
+        long total =
+                attempt(directory, "size of the file system of", () -> Files.getFileStore(directory).getTotalSpace());
+        return total > 0 ? total : Long.MAX_VALUE;
     }
 
     /** What the file system calls the lock file, and when it was made: a copy has another number, or was made later. */
@@ -245,8 +241,7 @@ public final class LocalFileSystem implements FileSystem {
 
     private static boolean tryLock(FileChannel channel) throws IOException {
         try {
-            FileLock lock = channel.tryLock();
-            return lock != null;
+            return channel.tryLock() != null;
         } catch (OverlappingFileLockException e) {
             return false;
         }

@@ -194,10 +194,6 @@ public final class Manifest {
     /** The number in a manifest's name, or -1 when it is none. */
     private static long number(Path file) {
         String name = file.getFileName().toString();
-        if (!name.startsWith(PREFIX)) {
-            return -1;
-        }
-        String digits = name.substring(PREFIX.length());
-        return digits.matches("[0-9]{12}") ? Long.parseLong(digits) : -1;
+        return name.matches(PREFIX + "[0-9]{12}") ? Long.parseLong(name.substring(PREFIX.length())) : -1;
     }
 }
