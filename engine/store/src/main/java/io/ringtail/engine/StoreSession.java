@@ -1,13 +1,11 @@
 package io.ringtail.engine;
 
-import io.ringtail.engine.lock.WriteLock;
 import io.ringtail.engine.memtable.Memtable;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MergingCursor;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
 import io.ringtail.engine.record.Remains;
-import io.ringtail.engine.record.Stripes;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
 import io.ringtail.engine.record.Witnesses;
@@ -59,7 +57,6 @@ public final class StoreSession implements AutoCloseable {
 
     private final Memtables memtables;
     private final StoreWrites writes;
-    private final WriteLock writeLock;
     private final Record older = new Record();
     private final Record expiry = new Record();
     private final Record patchBase = new Record();
@@ -87,7 +84,6 @@ public final class StoreSession implements AutoCloseable {
     StoreSession(StoreContext context, StoreWrites writes) {
         this.memtables = context.memtables();
         this.writes = writes;
-        this.writeLock = context.writeLock();
     }
 
     /** The store's newest view, held until {@link #release} or until there is a newer one. */
@@ -721,7 +717,9 @@ public final class StoreSession implements AutoCloseable {
         try {
             for (MemtableHandle handle : view.memtables) {
                 if (holdsLater(handle.memtable.maxHlc(), floor)) {
-                    sources.add(cursor(handle.memtable, fromToken, throughToken, behind, part));
+                    sources.add(behind == null
+                            ? handle.memtable.cursor(fromToken, throughToken, part)
+                            : handle.memtable.cursorBehind(behind, throughToken, part));
                 }
             }
             for (int i = 0; i < view.tableArray.length; i++) {
@@ -744,11 +742,6 @@ public final class StoreSession implements AutoCloseable {
 
     private static boolean holdsLater(long maxHlc, long floor) {
         return floor == 0 || Long.compareUnsigned(maxHlc, floor) > 0;
-    }
-
-    private static RecordCursor cursor(
-            Memtable memtable, long fromToken, long throughToken, @Nullable Key behind, ValuePart part) {
-        return behind == null ? memtable.cursor(fromToken, throughToken, part) : memtable.cursorBehind(behind, throughToken, part);
     }
 
     @Override
