@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -319,14 +320,6 @@ final class Segments {
         return true;
     }
 
-    private void putBack(List<Map.Entry<Long, Recovery.Segment>> segments) {
-        synchronized (stateLock) {
-            for (Map.Entry<Long, Recovery.Segment> segment : segments) {
-                sealed.put(segment.getKey(), segment.getValue());
-            }
-        }
-    }
-
     void closeSegments() throws IOException {
         List<SegmentWriter> unused = new ArrayList<>();
         synchronized (stateLock) {
@@ -386,18 +379,20 @@ final class Segments {
 
     void releaseBefore(LogPosition position) throws IOException {
         sync(false); // a full segment can go once it is sealed
-        List<Map.Entry<Long, Recovery.Segment>> released;
+        NavigableMap<Long, Recovery.Segment> released;
         synchronized (stateLock) {
             NavigableMap<Long, Recovery.Segment> before = sealed.headMap(position.segmentId(), false);
-            released = List.copyOf(before.entrySet());
+            released = new TreeMap<>(before);
             before.clear();
         }
-        for (int i = 0; i < released.size(); i++) {
-            Path file = released.get(i).getValue().path();
+        for (Map.Entry<Long, Recovery.Segment> segment : released.entrySet()) {
+            Path file = segment.getValue().path();
             try {
                 log.files().delete(file);
             } catch (IOException e) {
-                putBack(released.subList(i, released.size()));
+                synchronized (stateLock) {
+                    sealed.putAll(released.tailMap(segment.getKey()));
+                }
                 throw e;
             }
             log.listener().segmentDeleted(file);
