@@ -22,7 +22,7 @@ final class SourceTreeTest {
     private static final int FILE_LINES_MAX = 500;
 
     /** Lower this number when a file leaves the list. Never raise it. */
-    private static final int OLDER_FILE_COUNT = 1406;
+    private static final int OLDER_FILE_COUNT = 1405;
 
     static List<String> modules() throws IOException {
         return Pattern.compile("<module>(.+)</module>")

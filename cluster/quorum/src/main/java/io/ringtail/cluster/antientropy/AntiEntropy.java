@@ -285,56 +285,45 @@ public final class AntiEntropy {
     }
 
     /** Runs something on the loop, unless too much is under way already. */
-    private void ask(RepairListener listener, Consumer<Surroundings> what) {
+    private void ask(Consumer<RepairReport> listener, Consumer<Surroundings> what) {
         Surroundings begun = started;
         if (begun == null || stopped) {
-            listener.ended(failed("the node is not running"));
+            listener.accept(failed("the node is not running"));
         } else if (asked.incrementAndGet() > ASKED_MAX) {
             asked.decrementAndGet();
-            listener.ended(failed("too many repairs are under way"));
+            listener.accept(failed("too many repairs are under way"));
         } else {
             begun.loop().execute(() -> what.accept(begun));
         }
     }
 
     /** The listener of something that was asked for, which stops counting as under way at its end. */
-    private RepairListener counted(RepairListener listener, Runnable whenWhole) {
-        return new RepairListener() {
-            @Override
-            public void progress(RepairReport report) {
-                listener.progress(report);
-            }
-
-            @Override
-            public void differs(long fromToken, long throughToken) {
-                listener.differs(fromToken, throughToken);
-            }
-
-            @Override
-            public void ended(RepairReport report) {
-                if (report.isWhole()) {
-                    whenWhole.run();
-                }
-                asked.decrementAndGet();
-                listener.ended(report);
-            }
+    private Consumer<RepairReport> counted(Consumer<RepairReport> listener) {
+        return report -> {
+            asked.decrementAndGet();
+            listener.accept(report);
         };
     }
 
-    /** Compares with all other replicas, at once, all that this node has of a partition; of -1: of all partitions. */
-    public void repair(int partition, RepairListener listener) {
+    /**
+     * Compares with all other replicas, at once, all that this node has of a partition; of -1: of all partitions.
+     *
+     * @param listener told once, when it is over; must not block
+     */
+    public void repair(int partition, Consumer<RepairReport> listener) {
         ask(listener, begun -> {
             Ring ring = here.ringView().ring();
             long closed = books.closedByAll(ring.epoch());
             long noted = books.notedWhole(ring.epoch());
             List<RepairJobs.Job> jobs =
                     partition < 0 ? RepairJobs.of(ring, selfId) : RepairJobs.of(ring, selfId, partition);
-            RepairListener counted = counted(listener, () -> {
-                if (partition < 0) {
+            Consumer<RepairReport> ended = counted(report -> {
+                if (report.isWhole() && partition < 0) {
                     becomeWhole(begun, ring.epoch(), closed, noted);
                 }
+                listener.accept(report);
             });
-            new RepairRound(begun, ring, jobs, 0, counted).next();
+            new RepairRound(begun, ring, jobs, 0, ended).next();
         });
     }
 
@@ -354,7 +343,7 @@ public final class AntiEntropy {
 
     private void repairSlots(Surroundings begun, long memberId, Ring ring, BitSet slots, Consumer<Boolean> told) {
         List<RepairJobs.Job> jobs = RepairJobs.ofSlots(ring, selfId, memberId, slots);
-        RepairListener listener = report -> told.accept(!jobs.isEmpty() && report.isWhole());
+        Consumer<RepairReport> listener = report -> told.accept(!jobs.isEmpty() && report.isWhole());
         begun.loop().execute(new RepairRound(begun, ring, jobs, 0, listener)::next);
     }
 
@@ -374,7 +363,7 @@ public final class AntiEntropy {
         List<RepairJobs.Job> jobs = partitions.isEmpty()
                 ? List.of()
                 : List.of(new RepairJobs.Job(memberId, share, partitions.stream().boxed().toList()));
-        RepairListener listener = report -> told.accept(report.isWhole());
+        Consumer<RepairReport> listener = report -> told.accept(report.isWhole());
         RepairRound round = new RepairRound(begun, ring, jobs, 0, listener).skipping(equalSlots);
         begun.loop().execute(round::next);
     }
@@ -396,18 +385,8 @@ public final class AntiEntropy {
         begun.loop().execute(() -> {
             TreeNode whole = TreeNode.ofPartition(here.ringView().ring(), partition);
             TokenRanges.Builder differing = new TokenRanges.Builder();
-            new RangeRepair(begun.unlimited(), memberId, List.of(whole), KeyClasses.ALL, false, new RepairListener() {
-                        @Override
-                        public void ended(RepairReport report) {
-                            told.accept(report.isWhole() ? differing.build() : null);
-                        }
-
-                        @Override
-                        public void differs(long fromToken, long throughToken) {
-                            differing.add(fromToken, throughToken);
-                        }
-                    })
-                    .start();
+            Consumer<RepairReport> ended = report -> told.accept(report.isWhole() ? differing.build() : null);
+            new RangeRepair(begun.unlimited(), memberId, List.of(whole), KeyClasses.ALL, differing, ended).start();
         });
     }
 
@@ -419,10 +398,12 @@ public final class AntiEntropy {
      * @param mends whether each is given what the other has more of; if not, {@link RepairReport#leavesDiffering} is 0
      *     when both hold the same
      */
-    void range(long memberId, long fromToken, long throughToken, int share, boolean mends, RepairListener listener) {
+    void range(
+            long memberId, long fromToken, long throughToken, int share, boolean mends,
+            Consumer<RepairReport> listener) {
         List<TreeNode> nodes = TreeNode.covering(fromToken, throughToken);
-        RepairListener counted = counted(listener, () -> {});
-        ask(listener, begun -> new RangeRepair(begun, memberId, nodes, share, mends, counted).start());
+        TokenRanges.Builder differing = mends ? null : new TokenRanges.Builder();
+        ask(listener, begun -> new RangeRepair(begun, memberId, nodes, share, differing, counted(listener)).start());
     }
 
     /** How a member's part of a partition compares with this node's. */

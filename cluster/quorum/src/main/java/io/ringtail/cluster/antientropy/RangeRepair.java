@@ -17,6 +17,7 @@ import io.ringtail.cluster.transport.TokenBucket;
 import io.ringtail.engine.StoreSession;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.TokenRanges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -107,8 +108,8 @@ final class RangeRepair {
     private final long memberId;
     private final List<TreeNode> roots;
     private final int share;
-    private final boolean mends;
-    private final RepairListener listener;
+    private final TokenRanges.@Nullable Builder differing;
+    private final Consumer<RepairReport> listener;
     private final long epoch;
     private final MessageWriter message = new MessageWriter();
 
@@ -130,19 +131,20 @@ final class RangeRepair {
 
     /**
      * @param share whose keys are looked at, as {@link KeyClasses} says
-     * @param mends whether what differs is mended; if not, the listener is told of sixteenths of the roots that differ,
-     * and the report counts them
-     * @param listener told once, not from within {@link #start}
+     * @param differing null if what differs is mended; if not, it gets the sixteenths of the roots that differ, and the
+     * report counts them
+     * @param listener told once, on the loop, and not from within {@link #start}; must not block
      */
     RangeRepair(
-            Surroundings around, long memberId, List<TreeNode> roots, int share, boolean mends, RepairListener listener) {
+            Surroundings around, long memberId, List<TreeNode> roots, int share,
+            TokenRanges.@Nullable Builder differing, Consumer<RepairReport> listener) {
         this.around = around;
         this.here = around.here;
         this.loop = around.loop;
         this.memberId = memberId;
         this.roots = List.copyOf(roots);
         this.share = share;
-        this.mends = mends;
+        this.differing = differing;
         this.listener = listener;
         this.epoch = here.ringView().ring().epoch();
     }
@@ -153,6 +155,10 @@ final class RangeRepair {
         loop.execute(this::step);
     }
 
+    private boolean mends() {
+        return differing == null;
+    }
+
     private void beginAnew() {
         pending.clear();
         ranges.clear();
@@ -160,7 +166,8 @@ final class RangeRepair {
             // One hash for all of it, as it is equal most of the time; but who only wants to know what differs is told
             // where.
             TreeNode root = roots.get(i);
-            pending.push(new Pending(root, mends ? 0 : Math.min(bitsBelow(root), TreeNode.MAX_DEPTH - root.depth()), true));
+            int bits = mends() ? 0 : Math.min(bitsBelow(root), TreeNode.MAX_DEPTH - root.depth());
+            pending.push(new Pending(root, bits, true));
         }
     }
 
@@ -212,7 +219,6 @@ final class RangeRepair {
 
     private void proceed() {
         progressNanos = loop.nanoTime();
-        listener.progress(report(null));
         step();
     }
 
@@ -227,15 +233,12 @@ final class RangeRepair {
     private void end(@Nullable String failure) {
         if (!ended) {
             ended = true;
-            RepairReport report = report(failure);
+            int failed = failure == null ? 0 : roots.size();
+            RepairReport report = new RepairReport(
+                    roots.size(), failed, leavesDiffering, recordsSent, recordsReceived, bytes, failure);
             around.counters.add(report);
-            loop.execute(() -> listener.ended(report));
+            loop.execute(() -> listener.accept(report));
         }
-    }
-
-    private RepairReport report(@Nullable String failure) {
-        return new RepairReport(
-                roots.size(), failure == null ? 0 : roots.size(), leavesDiffering, recordsSent, recordsReceived, bytes, failure);
     }
 
     /** Something that may wait for the disk. */
@@ -335,7 +338,7 @@ final class RangeRepair {
     private void awaitHashes(String why) {
         Pending next = pending.element();
         int bits = Math.min(CompareMessage.MAX_BITS, here.leaves().leafBits() - next.node.depth());
-        if (++unhashedInRow >= UNHASHED_MAX && mends && (groupsMax > 1 || bits > 0)) {
+        if (++unhashedInRow >= UNHASHED_MAX && mends() && (groupsMax > 1 || bits > 0)) {
             if (groupsMax == 1) {
                 pending.pop();
                 for (int i = (1 << bits) - 1; i >= 0; i--) {
@@ -357,7 +360,7 @@ final class RangeRepair {
     }
 
     private Question question(List<Pending> taken) {
-        List<Floor> floors = mends ? here.data().floors() : List.of();
+        List<Floor> floors = mends() ? here.data().floors() : List.of();
         List<Group> groups = new ArrayList<>();
         List<TreeNode> few = new ArrayList<>();
         if (!here.refresh(taken.stream().map(Pending::group))) {
@@ -390,9 +393,10 @@ final class RangeRepair {
             }
             List<Difference> differences = CompareMessage.readDifferences(body, asked);
             body.finish();
-            if (!mends) {
+            TokenRanges.Builder found = differing;
+            if (found != null) {
                 compared(taken, question);
-                forEach(question.groups, differences, (node, oneIsEmpty) -> listener.differs(node.firstToken(), node.lastToken()));
+                forEach(question.groups, differences, (node, _) -> found.add(node.firstToken(), node.lastToken()));
                 leavesDiffering += differences.size();
                 proceed();
             } else if (isLater(floors, question.floors)) {

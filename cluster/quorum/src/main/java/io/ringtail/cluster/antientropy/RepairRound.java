@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A number of jobs, one after another, with a pause in between, each with whichever member it is with. What cannot be
@@ -16,7 +17,7 @@ final class RepairRound {
     private final Ring ring;
     private final Deque<Job> jobs;
     private final long pauseMillis;
-    private final RepairListener listener;
+    private final Consumer<RepairReport> listener;
     private EqualSlots equalSlots = EqualSlots.NONE;
     private RepairReport report = RepairReport.NONE;
 
@@ -24,7 +25,9 @@ final class RepairRound {
      * @param ring that the jobs are of
      * @param pauseMillis between two jobs
      */
-    RepairRound(RangeRepair.Surroundings around, Ring ring, List<Job> jobs, long pauseMillis, RepairListener listener) {
+    RepairRound(
+            RangeRepair.Surroundings around, Ring ring, List<Job> jobs, long pauseMillis,
+            Consumer<RepairReport> listener) {
         this.around = around;
         this.ring = ring;
         this.jobs = new ArrayDeque<>(jobs);
@@ -53,37 +56,25 @@ final class RepairRound {
             job = jobs.poll();
         }
         if (job == null) {
-            listener.ended(report);
+            listener.accept(report);
             return;
         }
         Job whole = job;
         BitSet slots = job.allSlots(ring);
         equalSlots.find(job.memberId(), slots, equal -> {
             slots.andNot(equal);
-            compare(equal.isEmpty() ? whole : whole.only(slots));
+            Job left = equal.isEmpty() ? whole : whole.only(slots);
+            new RangeRepair(around, left.memberId(), left.nodes(ring), left.share(), null, this::compared).start();
         });
     }
 
-    private void compare(Job job) {
-        RepairReport before = report;
-        new RangeRepair(around, job.memberId(), job.nodes(ring), job.share(), true, new RepairListener() {
-                    @Override
-                    public void progress(RepairReport soFar) {
-                        listener.progress(before.plus(soFar));
-                    }
-
-                    @Override
-                    public void ended(RepairReport ofJob) {
-                        report = before.plus(ofJob);
-                        listener.progress(report);
-                        if (jobs.isEmpty()) {
-                            next();
-                        } else {
-                            around.loop().schedule(RepairRound.this::next, pauseMillis);
-                        }
-                    }
-                })
-                .start();
+    private void compared(RepairReport ofJob) {
+        report = report.plus(ofJob);
+        if (jobs.isEmpty()) {
+            next();
+        } else {
+            around.loop().schedule(this::next, pauseMillis);
+        }
     }
 
     private void fail(Job job, String why) {
