@@ -52,7 +52,7 @@ public final class Replica implements AutoCloseable {
 
     /** Keys that were looked up to confirm the reads of other nodes. For any thread. */
     public long confirmationLookups() {
-        return reads.confirmationLookups();
+        return reads.confirmer.lookups;
     }
 
     @Override

@@ -386,12 +386,7 @@ public final class ReplicaData implements AutoCloseable {
         }
     }
 
-    /** {@link #read} for any thread that may wait, with a session of its own. */
-    public void readWaiting(Key key, Record into) throws IOException {
-        readWaiting(key, into, ValuePart.ALL);
-    }
-
-    /** The same of a part of the value, at least. */
+    /** {@link #read} of a part of the value, at least, for any thread that may wait, with a session of its own. */
     public void readWaiting(Key key, Record into, ValuePart part) throws IOException {
         try (StoreSession waiting = store.session()) {
             boolean ignored = read(waiting.get(key, into, part, true), waiting, key, into);
@@ -462,40 +457,32 @@ public final class ReplicaData implements AutoCloseable {
     }
 
     private boolean read(Lookup lookup, StoreSession session, Key key, Record into) {
-        switch (lookup) {
-            case FOUND -> {
-                if (times.isForgotten(key, into)) {
-                    // As if compaction had dropped it already, here as elsewhere.
-                    return read(Lookup.MISSING, session, key, into);
-                }
-                long floor = into.hasValue() && !into.isCausal() ? 0 : session.floor(key.database());
-                if (floor != 0 && into.isCausal()) {
-                    // Siblings hide nothing of what was cleared, where others still have it.
-                    into.hideAllThrough(floor, FLOOR_ACTOR);
-                } else if (floor != 0) {
-                    // When something ends is all that is here of it; what it was, was cleared.
-                    Record cleared = new Record().setTombstone(floor, FLOOR_ACTOR);
-                    if (Long.compareUnsigned(into.expiryHlc(), floor) <= 0) {
-                        into.clear();
-                    }
-                    into.merge(cleared);
-                }
-                return true;
-            }
-            case COLD -> {
-                return false;
-            }
-            case MISSING -> {
-                long floor = session.floor(key.database());
-                if (floor == 0) {
-                    into.clear();
-                } else {
-                    into.setTombstone(floor, FLOOR_ACTOR);
-                }
-                return true;
-            }
+        if (lookup == Lookup.COLD) {
+            return false;
         }
-        throw new AssertionError();
+        // What is forgotten reads as if compaction had dropped it already, here as elsewhere.
+        if (lookup == Lookup.MISSING || times.isForgotten(key, into)) {
+            long floor = session.floor(key.database());
+            if (floor == 0) {
+                into.clear();
+            } else {
+                into.setTombstone(floor, FLOOR_ACTOR);
+            }
+            return true;
+        }
+        long floor = into.hasValue() && !into.isCausal() ? 0 : session.floor(key.database());
+        if (floor != 0 && into.isCausal()) {
+            // Siblings hide nothing of what was cleared, where others still have it.
+            into.hideAllThrough(floor, FLOOR_ACTOR);
+        } else if (floor != 0) {
+            // When something ends is all that is here of it; what it was, was cleared.
+            Record cleared = new Record().setTombstone(floor, FLOOR_ACTOR);
+            if (Long.compareUnsigned(into.expiryHlc(), floor) <= 0) {
+                into.clear();
+            }
+            into.merge(cleared);
+        }
+        return true;
     }
 
     /** Lets go, at the end of a turn, of what reads have held. */

@@ -2,7 +2,6 @@ package io.ringtail.cluster.replica;
 
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
-import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.engine.record.WriteKind;
@@ -119,9 +118,5 @@ public final class ReplicaFormat {
         }
         body.finish();
         return hiders;
-    }
-
-    static void writeRefused(MessageWriter out, int index, long hlc, long actor) {
-        out.writeVarint(index).writeLong(hlc).writeLong(actor);
     }
 }

@@ -55,10 +55,13 @@ final class ReplicaReads {
     /** How often it is looked for before a large value is read all the same. */
     private static final int MEMORY_LOOKS = 200;
 
+    /** An entry of a request that waits for the disk. */
+    private record ColdRead(Key key, int flags) {}
+
+    final Confirmer confirmer;
     private final ReplicaContext node;
     private final ReplicaData data;
     private final ReplicaReplies replies;
-    private final Confirmer confirmer;
     private final ValuePart beginning = new ValuePart().bytes(0, LARGE_VALUE_BYTES - 1);
     private final Digest digest = new Digest();
     /** A few entries of a request ahead, so that their keys come from memory side by side. */
@@ -97,8 +100,7 @@ final class ReplicaReads {
         MessageWriter out = reply.message;
         out.writeByte(ReplyStatus.DONE.ordinal());
         int count = ReplicaFormat.count(body);
-        List<Integer> waiting = null;
-        List<Key> waitingKeys = null;
+        List<ColdRead> waiting = null;
         long waitingBytes = 0;
         boolean wantsTick = false;
         out.writeInt(count);
@@ -124,9 +126,7 @@ final class ReplicaReads {
                     }
                     // A request that may wait is about one key.
                     waiting = waiting == null ? new ArrayList<>() : waiting;
-                    waitingKeys = waitingKeys == null ? new ArrayList<>() : waitingKeys;
-                    waiting.add(flags);
-                    waitingKeys.add(new Key().setEncoded(keys[i].bytes(), 0, keys[i].size()));
+                    waiting.add(new ColdRead(new Key().setEncoded(keys[i].bytes(), 0, keys[i].size()), flags));
                     waitingBytes = record.isPart() ? record.wholeValueSize() : 0;
                     continue;
                 }
@@ -143,13 +143,13 @@ final class ReplicaReads {
         if (record.size() > KEPT_RECORD_BYTES) {
             record = new Record();
         }
-        if (waiting == null || waitingKeys == null) {
+        if (waiting == null) {
             if (wantsTick) {
                 out.writeLong(data.stamps().tick());
             }
             replies.atTurnEnd(reply);
         } else {
-            readLater(reply, waiting, waitingKeys, waitingBytes);
+            readLater(reply, waiting, waitingBytes);
         }
     }
 
@@ -159,11 +159,11 @@ final class ReplicaReads {
                 && asker.version() >= ProtocolVersion.AMNESIA;
     }
 
-    private void readLater(Reply reply, List<Integer> flags, List<Key> keys, long bytes) {
-        boolean isStrict = (flags.getFirst() & ENTRY_STRICT) != 0;
-        Runnable read = () -> readCold(reply, flags, keys, bytes, MEMORY_LOOKS);
-        if (isStrict) {
-            whenApplied(reply, keys.getFirst().token(), keys.getFirst().token(), read);
+    private void readLater(Reply reply, List<ColdRead> cold, long bytes) {
+        ColdRead first = cold.getFirst();
+        Runnable read = () -> readCold(reply, cold, bytes, MEMORY_LOOKS);
+        if ((first.flags & ENTRY_STRICT) != 0) {
+            whenApplied(reply, first.key.token(), first.key.token(), read);
         } else {
             read.run();
         }
@@ -222,9 +222,9 @@ final class ReplicaReads {
         }
     }
 
-    private void readCold(Reply reply, List<Integer> flags, List<Key> keys, long bytes, int looks) {
+    private void readCold(Reply reply, List<ColdRead> cold, long bytes, int looks) {
         if (looks > 0 && !node.memory().hasRoomFor(bytes)) {
-            node.loop().schedule(() -> readCold(reply, flags, keys, bytes, looks - 1), MEMORY_LOOK_MILLIS);
+            node.loop().schedule(() -> readCold(reply, cold, bytes, looks - 1), MEMORY_LOOK_MILLIS);
             return;
         }
         node.memory().add(bytes);
@@ -232,15 +232,15 @@ final class ReplicaReads {
         replies.completeWaiting(reply, () -> {
             Record found = new Record();
             Digest itsDigest = new Digest();
-            for (int i = 0; i < keys.size(); i++) {
+            for (ColdRead read : cold) {
                 int at = reply.message.size();
                 try {
-                    boolean leavesValue = (flags.get(i) & (ENTRY_DIGEST | ENTRY_LEAVES_VALUE)) != 0;
-                    data.readWaiting(keys.get(i), found, leavesValue ? ValuePart.NONE : ValuePart.ALL);
-                    if (isSmallPart(flags.get(i), found)) {
-                        data.readWaiting(keys.get(i), found);
+                    boolean leavesValue = (read.flags & (ENTRY_DIGEST | ENTRY_LEAVES_VALUE)) != 0;
+                    data.readWaiting(read.key, found, leavesValue ? ValuePart.NONE : ValuePart.ALL);
+                    if (isSmallPart(read.flags, found)) {
+                        data.readWaiting(read.key, found, ValuePart.ALL);
                     }
-                    answer(reply.message, flags.get(i), found, itsDigest);
+                    answer(reply.message, read.flags, found, itsDigest);
                 } catch (IOException | OutOfMemoryError e) {
                     reply.message.truncate(at);
                     reply.message.writeByte(ANSWER_UNREADABLE);
@@ -271,10 +271,6 @@ final class ReplicaReads {
                 token -> hasAmnesia(from, token, token),
                 out);
         replies.atTurnEnd(reply);
-    }
-
-    long confirmationLookups() {
-        return confirmer.lookups;
     }
 
     /** A page of a stretch of keys: always on a thread that may wait, because a walk meets whatever is on the disk. */

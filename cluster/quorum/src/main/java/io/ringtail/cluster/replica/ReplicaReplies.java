@@ -22,6 +22,9 @@ public final class ReplicaReplies {
     private static final int LARGE_SPARES_MAX = 2;
     private static final int SMALL_REPLY_BYTES = 16 << 10;
 
+    /** Where the answer to a WRITE counts its refused entries: behind the status. */
+    private static final int REFUSED_COUNT_OFFSET = Calls.HEADER_SIZE + 1;
+
     /** An answer on its way, once the turn that it belongs to is durable. */
     static final class Reply {
         final MessageWriter message = new MessageWriter();
@@ -36,8 +39,16 @@ public final class ReplicaReplies {
         /** What it is counted for as part of what clients may take: it brings a large value. */
         long countedBytes;
 
+        private int refusedCount;
+
         Reply(ReplyPath path) {
             this.path = path;
+        }
+
+        /** Adds an entry that is refused to the answer to a WRITE, with the version that hides the entry. */
+        void refuseEntry(int index, long hlc, long actor) {
+            message.writeVarint(index).writeLong(hlc).writeLong(actor);
+            message.setInt(REFUSED_COUNT_OFFSET, ++refusedCount);
         }
 
         boolean isOfRead() {
@@ -73,6 +84,7 @@ public final class ReplicaReplies {
         reply.position = 0;
         reply.standsIn = false;
         reply.hintPosition = 0;
+        reply.refusedCount = 0;
         Calls.beginReply(reply.message, type, id);
         return reply;
     }

@@ -11,11 +11,9 @@ import static io.ringtail.cluster.replica.ReplicaFormat.REFUSED_WITHOUT_HINT;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ReplyStatus;
 import io.ringtail.cluster.replica.ReplicaReplies.Reply;
 import io.ringtail.cluster.transport.ReplyPath;
-import io.ringtail.engine.Acceptance;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
@@ -38,8 +36,6 @@ final class ReplicaWrites {
     private static final class Unfinished {
         final Reply reply;
         final long epoch;
-        final int countAt;
-        int refused;
         /** Changes that have not been made; one more until the whole request has been read. */
         int awaited = 1;
 
@@ -48,10 +44,9 @@ final class ReplicaWrites {
         @Nullable
         List<ColdWrite> cold;
 
-        Unfinished(Reply reply, long epoch, int countAt) {
+        Unfinished(Reply reply, long epoch) {
             this.reply = reply;
             this.epoch = epoch;
-            this.countAt = countAt;
         }
     }
 
@@ -121,11 +116,7 @@ final class ReplicaWrites {
             return;
         }
         Reply reply = replies.begin(from, MessageType.WRITE_REPLY, id);
-        MessageWriter out = reply.message;
-        out.writeByte(ReplyStatus.DONE.ordinal());
-        int countAt = out.size();
-        out.writeInt(0);
-        int refused = 0;
+        reply.message.writeByte(ReplyStatus.DONE.ordinal()).writeInt(0);
         List<ColdWrite> cold = null;
         Unfinished unfinished = null;
         int count = ReplicaFormat.count(body);
@@ -135,65 +126,45 @@ final class ReplicaWrites {
             int ahead = Math.min(ReplicaData.PREFETCH_MAX, count - first);
             readWrites(body, ahead);
             for (int i = 0; i < ahead; i++) {
+                int index = first + i;
                 Key key = keys[i];
                 Record version = records[i];
                 boolean isPatch = (entryFlags[i] & ENTRY_PATCH) != 0;
                 if (Long.compareUnsigned(isPatch ? patches[i].hlc() : version.maxHlc(), greatestTaken) > 0) {
                     // From a clock that is far ahead; taken once, it would hide every later write.
-                    ReplicaFormat.writeRefused(out, first + i, REFUSED_FOR_CLOCK, -1);
-                    refused++;
-                    continue;
-                }
-                if (takesSome && !hasRoom(entryFlags[i], bytes)) {
-                    ReplicaFormat.writeRefused(out, first + i, REFUSED_WITHOUT_HINT, -1);
-                    refused++;
-                    continue;
-                }
-                if (isPatch && behindCopies.mustWait(key, patches[i])) {
-                    unfinished = unfinished == null ? new Unfinished(reply, epoch, countAt) : unfinished;
-                    patchLater(
-                            unfinished,
-                            first + i,
-                            new Key().setEncoded(key.bytes(), 0, key.size()),
-                            PatchesBehindCopies.copyOf(patches[i]));
-                    continue;
-                }
-                if (isPatch) {
-                    refused += patch(key, patches[i], out, first + i) ? 0 : 1;
-                    continue;
-                }
-                boolean isNew = (entryFlags[i] & ENTRY_NEW) != 0;
-                switch (data.accept(key, version, isNew)) {
-                    case ACCEPTED -> {
-                        if (standsFor[i] != 0 && !standIn(reply, standsFor[i], key, version)) {
-                            ReplicaFormat.writeRefused(out, first + i, REFUSED_WITHOUT_HINT, -1);
-                            refused++;
+                    reply.refuseEntry(index, REFUSED_FOR_CLOCK, -1);
+                } else if (takesSome && !hasRoom(entryFlags[i], bytes)) {
+                    reply.refuseEntry(index, REFUSED_WITHOUT_HINT, -1);
+                } else if (isPatch && behindCopies.mustWait(key, patches[i])) {
+                    unfinished = unfinished == null ? new Unfinished(reply, epoch) : unfinished;
+                    patchLater(unfinished, index, copyOf(key), PatchesBehindCopies.copyOf(patches[i]));
+                } else if (isPatch) {
+                    patch(reply, index, key, patches[i]);
+                } else {
+                    boolean isNew = (entryFlags[i] & ENTRY_NEW) != 0;
+                    switch (data.accept(key, version, isNew)) {
+                        case ACCEPTED -> maybeStandIn(reply, index, standsFor[i], key, version);
+                        case REFUSED -> reply.refuseEntry(index, data.refusedHlc(), data.refusedActor());
+                        case COLD -> {
+                            cold = cold == null ? new ArrayList<>() : cold;
+                            cold.add(new ColdWrite(
+                                    index, copyOf(key), new Record().copyOf(version), standsFor[i], isNew));
                         }
-                    }
-                    case REFUSED -> {
-                        ReplicaFormat.writeRefused(out, first + i, data.refusedHlc(), data.refusedActor());
-                        refused++;
-                    }
-                    case COLD -> {
-                        cold = cold == null ? new ArrayList<>() : cold;
-                        cold.add(new ColdWrite(
-                                first + i,
-                                new Key().setEncoded(key.bytes(), 0, key.size()),
-                                new Record().copyOf(version),
-                                standsFor[i],
-                                isNew));
                     }
                 }
             }
         }
         body.finish();
         if (unfinished == null) {
-            finish(reply, epoch, countAt, refused, cold);
+            finish(reply, epoch, cold);
         } else {
-            unfinished.refused += refused;
             unfinished.cold = cold;
             finishIfDone(unfinished);
         }
+    }
+
+    private static Key copyOf(Key key) {
+        return new Key().setEncoded(key.bytes(), 0, key.size());
     }
 
     /** Whether a full disk takes any entry of a request. Leaves the body where it stands. */
@@ -227,12 +198,11 @@ final class ReplicaWrites {
         return kind != WriteKind.ADDS && data.refusal(kind, requestBytes) == null;
     }
 
-    private void finish(Reply reply, long epoch, int countAt, int refused, @Nullable List<ColdWrite> cold) {
-        reply.message.setInt(countAt, refused);
+    private void finish(Reply reply, long epoch, @Nullable List<ColdWrite> cold) {
         if (cold == null) {
             replies.atTurnEnd(reply);
         } else {
-            replies.completeWaiting(reply, () -> acceptCold(reply, epoch, countAt, refused, cold));
+            replies.completeWaiting(reply, () -> acceptCold(reply, epoch, cold));
         }
     }
 
@@ -244,7 +214,7 @@ final class ReplicaWrites {
         if (unfinished.isOfOldEpoch) {
             replies.refuse(reply, Refusal.OF_OLD_EPOCH);
         } else {
-            finish(reply, unfinished.epoch, unfinished.countAt, unfinished.refused, unfinished.cold);
+            finish(reply, unfinished.epoch, unfinished.cold);
         }
     }
 
@@ -258,8 +228,8 @@ final class ReplicaWrites {
             try {
                 if (node.ringView().isFrozen() || node.ringView().ring().epoch() != unfinished.epoch) {
                     unfinished.isOfOldEpoch = true;
-                } else if (!patch(key, patch, unfinished.reply.message, index)) {
-                    unfinished.refused++;
+                } else {
+                    patch(unfinished.reply, index, key, patch);
                 }
             } finally {
                 data.unlock();
@@ -268,28 +238,28 @@ final class ReplicaWrites {
         });
     }
 
-    /** Changes a part of a value; false when that is refused. */
-    private boolean patch(Key key, ValuePatch patch, MessageWriter out, int index) {
+    /** Changes a part of a value, or refuses the entry. */
+    private void patch(Reply reply, int index, Key key, ValuePatch patch) {
         switch (data.patch(key, patch)) {
-            case ACCEPTED -> {
-                return true;
-            }
-            case REFUSED -> ReplicaFormat.writeRefused(out, index, data.refusedHlc(), data.refusedActor());
-            case COLD -> ReplicaFormat.writeRefused(out, index, REFUSED_WITHOUT_BASE, -1);
+            case ACCEPTED -> {}
+            case REFUSED -> reply.refuseEntry(index, data.refusedHlc(), data.refusedActor());
+            case COLD -> reply.refuseEntry(index, REFUSED_WITHOUT_BASE, -1);
         }
-        return false;
     }
 
     /**
-     * Keeps a hint for the member that this node stands in for. Without one a record would never come to whom it is
-     * for: then it is refused.
+     * Keeps a hint for the member that this node stands in for, if any. Without one a record would never come to whom
+     * it is for: then it is refused.
      */
-    private boolean standIn(Reply reply, long target, Key key, Record version) {
-        if (!hints.add(target, key, version)) {
-            return false;
+    private void maybeStandIn(Reply reply, int index, long target, Key key, Record version) {
+        if (target == 0) {
+            return;
         }
-        reply.standsIn = true;
-        return true;
+        if (hints.add(target, key, version)) {
+            reply.standsIn = true;
+        } else {
+            reply.refuseEntry(index, REFUSED_WITHOUT_HINT, -1);
+        }
     }
 
     private void readWrites(MessageReader body, int count) {
@@ -312,9 +282,8 @@ final class ReplicaWrites {
      * Finishes a request's cold writes on a thread that may wait; reads first, without the lock that everybody else
      * needs. Returns null unless the request is refused as a whole.
      */
-    private @Nullable Refusal acceptCold(Reply reply, long epoch, int countAt, int refusedSoFar, List<ColdWrite> cold) {
+    private @Nullable Refusal acceptCold(Reply reply, long epoch, List<ColdWrite> cold) {
         Refusal refusal = null;
-        int refused = refusedSoFar;
         for (ColdWrite write : cold) {
             ReplicaData.Settled settled = data.acceptWaiting(
                     write.key,
@@ -324,17 +293,12 @@ final class ReplicaWrites {
             if (settled == null) {
                 return Refusal.OF_OLD_EPOCH;
             }
-            if (settled.acceptance() == Acceptance.REFUSED) {
-                ReplicaFormat.writeRefused(reply.message, write.index, settled.refusedHlc(), settled.refusedActor());
-                refused++;
-            } else if (settled.acceptance() == Acceptance.COLD) {
-                refusal = Refusal.UNREADABLE;
-            } else if (write.standsFor != 0 && !standIn(reply, write.standsFor, write.key, write.record)) {
-                ReplicaFormat.writeRefused(reply.message, write.index, REFUSED_WITHOUT_HINT, -1);
-                refused++;
+            switch (settled.acceptance()) {
+                case ACCEPTED -> maybeStandIn(reply, write.index, write.standsFor, write.key, write.record);
+                case REFUSED -> reply.refuseEntry(write.index, settled.refusedHlc(), settled.refusedActor());
+                case COLD -> refusal = Refusal.UNREADABLE;
             }
         }
-        reply.message.setInt(countAt, refused);
         return refusal;
     }
 

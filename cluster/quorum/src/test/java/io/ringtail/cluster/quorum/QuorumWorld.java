@@ -41,6 +41,7 @@ import io.ringtail.engine.io.SimulatedFileSystem;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
+import io.ringtail.engine.record.ValuePart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -663,7 +664,7 @@ public final class QuorumWorld implements AutoCloseable {
         public String holds(Key key) {
             Record record = new Record();
             try {
-                data.readWaiting(key, record);
+                data.readWaiting(key, record, ValuePart.ALL);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -673,7 +674,7 @@ public final class QuorumWorld implements AutoCloseable {
         public long heldHlc(Key key) {
             Record record = new Record();
             try {
-                data.readWaiting(key, record);
+                data.readWaiting(key, record, ValuePart.ALL);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
