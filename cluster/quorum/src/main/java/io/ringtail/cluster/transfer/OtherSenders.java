@@ -1,7 +1,5 @@
 package io.ringtail.cluster.transfer;
 
-import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
@@ -29,7 +27,6 @@ public final class OtherSenders {
     private final Calls calls;
     private final Loop loop;
     private final LongPredicate isDown;
-    private final MessageWriter writer = new MessageWriter();
     private final Map<Long, Sender> senders = new HashMap<>();
     private long epoch;
 
@@ -63,17 +60,11 @@ public final class OtherSenders {
     private void ask(long memberId, Sender sender) {
         sender.askedNanos = loop.nanoTime();
         sender.vainAsks++;
-        boolean ignored = calls.ask(
-                memberId,
-                Calls.begin(writer, MessageType.TRANSFERS).writeBoolean(true),
-                ANSWER_MILLIS,
-                body -> {
-                    TransferStatus status = TransferStatus.read(body);
-                    if (status.progress().epoch() == epoch) {
-                        sender.done = new HashSet<>(status.done());
-                        sender.vainAsks = 0;
-                    }
-                },
-                _ -> {});
+        TransferStatus.ask(calls, memberId, true, ANSWER_MILLIS, status -> {
+            if (status != null && status.progress().epoch() == epoch) {
+                sender.done = new HashSet<>(status.done());
+                sender.vainAsks = 0;
+            }
+        });
     }
 }

@@ -2,8 +2,6 @@ package io.ringtail.cluster.transfer;
 
 import io.ringtail.cluster.gossip.Liveness;
 import io.ringtail.cluster.membership.ChangeOutcome;
-import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
@@ -102,7 +100,6 @@ public final class Rebalancer {
     private final Calls calls;
     private final Loop loop;
     private final Transfers transfers;
-    private final MessageWriter writer = new MessageWriter();
     /** What members have told in this epoch. */
     private final Map<Long, TransferStatus> told = new TreeMap<>();
 
@@ -207,22 +204,12 @@ public final class Rebalancer {
         boolean moving = topology.transition().isMoving();
         for (Member member : topology.members()) {
             if (member.id() != selfId && (moving || isReadyToGo(topology, member.id()))) {
-                ask(member.id(), moving, ANSWER_MILLIS, status -> {
+                TransferStatus.ask(calls, member.id(), moving, ANSWER_MILLIS, status -> {
                     if (status != null && epoch == of && status.progress().epoch() == of) {
                         told.put(member.id(), status);
                     }
                 });
             }
-        }
-    }
-
-    private void ask(long memberId, boolean withJobs, long timeoutMillis, Consumer<@Nullable TransferStatus> answer) {
-        Calls.begin(writer, MessageType.TRANSFERS).writeBoolean(withJobs);
-        boolean sent = calls.ask(
-                memberId, writer, timeoutMillis,
-                body -> answer.accept(TransferStatus.read(body)), _ -> answer.accept(null));
-        if (!sent) {
-            answer.accept(null);
         }
     }
 
@@ -243,7 +230,7 @@ public final class Rebalancer {
         for (Member member : members) {
             if (member.id() != selfId) {
                 unanswered[0]++;
-                ask(member.id(), false, SURVEY_MILLIS, status -> {
+                TransferStatus.ask(calls, member.id(), false, SURVEY_MILLIS, status -> {
                     if (status != null) {
                         statuses.put(member.id(), status);
                     }

@@ -2,14 +2,18 @@ package io.ringtail.cluster.transfer;
 
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
+import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.topology.Topology;
+import io.ringtail.cluster.transport.Calls;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node tells of what it hands over, in a {@code TRANSFERS_REPLY}. Immutable.
@@ -27,6 +31,16 @@ public record TransferStatus(Transfers.Progress progress, long hintsWaiting, Lis
 
     public TransferStatus {
         done = List.copyOf(done);
+    }
+
+    /** @param answer gets null if the member does not answer; from within this call if it cannot be asked */
+    static void ask(
+            Calls calls, long memberId, boolean withJobs, long timeoutMillis,
+            Consumer<@Nullable TransferStatus> answer) {
+        MessageWriter request = Calls.begin(new MessageWriter(), MessageType.TRANSFERS).writeBoolean(withJobs);
+        if (!calls.ask(memberId, request, timeoutMillis, body -> answer.accept(read(body)), _ -> answer.accept(null))) {
+            answer.accept(null);
+        }
     }
 
     /** @param version of the protocol that the receiver speaks */
