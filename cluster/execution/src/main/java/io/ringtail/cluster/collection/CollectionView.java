@@ -26,7 +26,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,14 +201,15 @@ public final class CollectionView implements ElementTracker {
         }
         MemberCursor spilled = spilled(key, header, fromHash);
         if (spilled != null) {
-            return gather(spilled, () -> Objects.requireNonNull(spilled(key, header, 0)), fromHash, wanted);
+            return MemberCursor.gather(
+                    spilled, () -> Objects.requireNonNull(spilled(key, header, 0)), fromHash, wanted);
         }
         if (sourceShows(key)) {
             return gatherStored(key, header, fromHash, wanted, toChange);
         }
         // A node alone finds a few members without a scan, which may have to pass very many removed ones.
         return section.mayBlock() && (!overlay.isAlone() || overlay.bulk.isLong(wanted, 0))
-                ? gather(changed(key, header, fromHash), () -> changed(key, header, 0), fromHash, wanted)
+                ? MemberCursor.gather(changed(key, header, fromHash), () -> changed(key, header, 0), fromHash, wanted)
                 : gatherChanged(key, header, fromHash, wanted);
     }
 
@@ -219,20 +219,6 @@ public final class CollectionView implements ElementTracker {
                 ? null
                 : PackedMembers.names(span -> overlay.source().packed(key, header, span), fromHash, wanted);
         return names != null ? names : overlay.source().gather(key, header, fromHash, wanted, toChange);
-    }
-
-    private static List<byte[]> gather(
-            MemberCursor fromThere, Supplier<MemberCursor> fromFirst, long fromHash, int wanted) {
-        MemberCursor.Members found = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
-        try (fromThere) {
-            fromThere.gather(found, 0);
-        }
-        if (fromHash != 0 && !found.isEnough()) {
-            try (MemberCursor rest = fromFirst.get()) {
-                rest.gather(found, fromHash);
-            }
-        }
-        return found.list;
     }
 
     @Override

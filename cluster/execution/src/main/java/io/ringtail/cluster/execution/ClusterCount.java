@@ -5,7 +5,6 @@ import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.CountedSlots;
 import io.ringtail.cluster.topology.ConsistencyLevel;
 import io.ringtail.engine.record.HashSlot;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +24,7 @@ record ClusterCount(
         long timeoutMillis,
         BiFunction<Long, Long, ClusterWalk> scan) {
 
-    /** Of the slots {@code [firstSlot, endSlot)}. */
-    long of(int firstSlot, int endSlot) {
-        return Arrays.stream(bySlot(firstSlot, endSlot)).sum();
-    }
-
-    /** The same for each of the slots by itself. */
+    /** The count of each of the slots {@code [firstSlot, endSlot)}. */
     long[] bySlot(int firstSlot, int endSlot) {
         long[] counts = new long[endSlot - firstSlot];
         for (int slot = firstSlot; slot < endSlot; ) {

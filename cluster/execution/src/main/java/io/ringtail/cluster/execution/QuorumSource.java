@@ -19,6 +19,7 @@ import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.resident.HashSpan;
 import io.ringtail.engine.resident.SortedElements;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -112,16 +113,7 @@ final class QuorumSource implements Source {
 
     @Override
     public List<byte[]> gather(Key key, Record header, long fromHash, int wanted, boolean toChange) {
-        MemberCursor.Members gathered = new MemberCursor.Members(wanted, MemberCursor.Members.MAX_BYTES);
-        try (MemberCursor cursor = members(key, header, fromHash)) {
-            cursor.gather(gathered, 0);
-        }
-        if (fromHash != 0 && !gathered.isEnough()) {
-            try (MemberCursor cursor = members(key, header, 0)) {
-                cursor.gather(gathered, fromHash);
-            }
-        }
-        return gathered.list;
+        return MemberCursor.gather(members(key, header, fromHash), () -> members(key, header, 0), fromHash, wanted);
     }
 
     /** A delta never changes, and names the one before it. So this node's own copies do if none is missing. */
@@ -161,18 +153,15 @@ final class QuorumSource implements Source {
 
     @Override
     public long countKeys(int database, int firstSlot, int endSlot) {
-        return count(database).of(firstSlot, endSlot);
+        return Arrays.stream(countKeysBySlot(database, firstSlot, endSlot)).sum();
     }
 
     @Override
     public long[] countKeysBySlot(int database, int firstSlot, int endSlot) {
-        return count(database).bySlot(firstSlot, endSlot);
-    }
-
-    private ClusterCount count(int database) {
         node.checkMayWait();
         ConsistencyLevel level = context.client().readLevel();
-        return new ClusterCount(peers, database, level, timeoutMillis, (from, to) -> scan(database, from, to));
+        return new ClusterCount(peers, database, level, timeoutMillis, (from, to) -> scan(database, from, to))
+                .bySlot(firstSlot, endSlot);
     }
 
     /**

@@ -15,7 +15,6 @@ import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -224,7 +223,7 @@ public final class Fetcher {
                 && shards.isPlain(key, client.fetchLevel(), false)
                 && shards.stamps.of(key) instanceof SlotStamp stamp
                 && stamp.readableCount() != SlotStamp.NOT_IN_SYNC
-                && readInSync(key, probe, ValuePart.NONE);
+                && fetches.readInSync(key, probe, ValuePart.NONE);
     }
 
     /** Brings what the last run of a placed command has missed; whether there is nothing to wait for. */
@@ -309,20 +308,11 @@ public final class Fetcher {
             return false;
         }
         boolean isWhole = part == ValuePart.ALL;
-        if (readInSync(key, into, isWhole ? fetches.uncounted : part) && !(isWhole && into.isPart())) {
+        if (fetches.readInSync(key, into, isWhole ? fetches.uncounted : part) && !(isWhole && into.isPart())) {
             return true;
         }
         client.fetched.noteColdRead();
         return false;
-    }
-
-    private boolean readInSync(Key key, Record into, ValuePart part) {
-        try {
-            return quorums.readInSync(key, into, part);
-        } catch (UncheckedIOException e) {
-            // The quorum read meets the damage too, and asks another replica.
-            return false;
-        }
     }
 
     /** Whether a key is likely to be {@linkplain #readCurrent read} without a fetch. */
@@ -332,7 +322,7 @@ public final class Fetcher {
 
     /** Takes a record from a store that {@linkplain #isCurrent is current}, so that the job need not wait. */
     public boolean readAtLeader(ClientState client, FetchedRecord entry) {
-        if (!isCurrent(client, entry.key) || !readInSync(entry.key, probe, small) || probe.isPart()) {
+        if (!isCurrent(client, entry.key) || !fetches.readInSync(entry.key, probe, small) || probe.isPart()) {
             return false;
         }
         client.note(selfId, "read here", "the leader is in sync with a majority");

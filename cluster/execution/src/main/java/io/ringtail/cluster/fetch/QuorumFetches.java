@@ -185,7 +185,7 @@ final class QuorumFetches {
         // It is given null if the record has to be read at a quorum after all.
         Consumer<@Nullable Record> told = record -> {
             if (client.fetched.number() == number && record == null) {
-                read(client, entry, false, loop.nanoTime());
+                read(client, entry, false);
             } else if (client.fetched.number() == number && record != null) {
                 if (tick != NO_TICK && peers.local().stamps.isUnchangedSince(key, tick)) {
                     entry.foundUnchanged();
@@ -254,7 +254,7 @@ final class QuorumFetches {
                 }
                 answered(client, entry, record, null);
             } else if (early == null || !readUnderLoan(client, entry)) {
-                read(client, entry, false, loop.nanoTime());
+                read(client, entry, false);
             }
         });
         return true;
@@ -294,8 +294,8 @@ final class QuorumFetches {
         }
     }
 
-    private void read(ClientState client, FetchedRecord entry, boolean versionsOnly, long nowNanos) {
-        read(new Answer(client, entry, false), versionsOnly, nowNanos);
+    private void read(ClientState client, FetchedRecord entry, boolean versionsOnly) {
+        read(new Answer(client, entry, false), versionsOnly, loop.nanoTime());
     }
 
     /** Takes the answer of a quorum read, unless its job has gone on. */
@@ -367,7 +367,7 @@ final class QuorumFetches {
         client.note(selfId, "have version confirmed", "the value is large, and stays where it is");
         Runnable told = unlessGone(client.fetched, () -> {
             if (group.isDoubtful()) {
-                read(client, entry, versionsOnly, loop.nanoTime());
+                read(client, entry, versionsOnly);
             } else {
                 end(client.fetched, entry, null);
             }
@@ -381,8 +381,12 @@ final class QuorumFetches {
     }
 
     boolean holdsLarge(Key key, ValuePart wanted) {
+        return readInSync(key, probe, wanted) && probe.isPart() && probe.wholeValueSize() > LEFT_BYTES_MIN;
+    }
+
+    boolean readInSync(Key key, Record into, ValuePart part) {
         try {
-            return quorums.readInSync(key, probe, wanted) && probe.isPart() && probe.wholeValueSize() > LEFT_BYTES_MIN;
+            return quorums.readInSync(key, into, part);
         } catch (UncheckedIOException e) {
             // The quorum read meets the damage too, and asks another replica.
             return false;
@@ -423,7 +427,7 @@ final class QuorumFetches {
         loop.schedule(
                 unlessGone(of, () -> {
                     if (!awaitsMemory(client, entry, size)) {
-                        read(client, entry, false, loop.nanoTime());
+                        read(client, entry, false);
                     }
                 }),
                 MEMORY_LOOK_MILLIS);

@@ -10,6 +10,7 @@ import io.ringtail.engine.record.RecordCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,11 +151,30 @@ public final class MemberCursor extends PausingScan {
     }
 
     /**
+     * The names of as many members as wanted: from a hash on, and behind the last member on from the first.
+     *
+     * @param fromThere begins at that hash, and is closed
+     */
+    public static List<byte[]> gather(
+            MemberCursor fromThere, Supplier<MemberCursor> fromFirst, long fromHash, int wanted) {
+        Members found = new Members(wanted, Members.MAX_BYTES);
+        try (fromThere) {
+            fromThere.gather(found, 0);
+        }
+        if (fromHash != 0 && !found.isEnough()) {
+            try (MemberCursor rest = fromFirst.get()) {
+                rest.gather(found, fromHash);
+            }
+        }
+        return found.list;
+    }
+
+    /**
      * Adds members to a list, from this cursor's place on, until it has so many.
      *
      * @param beforeHash unsigned, where to stop; 0 is at the end
      */
-    public void gather(Members into, long beforeHash) {
+    private void gather(Members into, long beforeHash) {
         while (!into.isEnough() && next()) {
             if (beforeHash != 0 && Long.compareUnsigned(MemberKeys.hash(key()), beforeHash) >= 0) {
                 return;

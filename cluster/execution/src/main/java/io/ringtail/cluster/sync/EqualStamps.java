@@ -33,23 +33,20 @@ public final class EqualStamps implements EqualSlots {
     @Override
     public void find(long memberId, BitSet slots, Consumer<BitSet> told) {
         StampLayout layout = at.node.stamps.layout();
-        List<SlotStamp> asked = new ArrayList<>();
-        if (layout.coversAll()) {
-            slots.stream().forEach(slot -> layout.forEachOf(slot, asked::add));
-            asked.removeIf(stamp -> !layout.isReplicated(stamp));
+        if (!layout.coversAll()) {
+            told.accept(new BitSet());
+            return;
         }
-        boolean isAsked = layout.coversAll()
-                && StampQuery.ask(at.calls, memberId, layout, asked, answer -> {
-                    if (answer == null) {
-                        told.accept(new BitSet());
-                    } else {
-                        awaitLag(
-                                asked,
-                                answer.reports(),
-                                LAGS_MAX,
-                                () -> told.accept(reached(slots, asked, answer.reports())));
-                    }
-                });
+        List<SlotStamp> asked = new ArrayList<>();
+        slots.stream().forEach(slot -> layout.forEachOf(slot, asked::add));
+        asked.removeIf(stamp -> !layout.isReplicated(stamp));
+        boolean isAsked = StampQuery.ask(at.calls, memberId, layout, asked, answer -> {
+            if (answer == null) {
+                told.accept(new BitSet());
+            } else {
+                awaitLag(asked, answer.reports(), LAGS_MAX, () -> told.accept(reached(slots, asked, answer.reports())));
+            }
+        });
         if (!isAsked) {
             told.accept(new BitSet());
         }

@@ -187,11 +187,8 @@ public final class BulkWrites {
     boolean bury(FreedPages pages) {
         Spill spill = spillFor((long) FreedPages.ID_BYTES * pages.ids().size());
         if (spill != null) {
-            Key key = new Key();
-            Record tombstone = pages.tombstone();
-            for (int i = 0; i < pages.ids().size(); i++) {
-                spill.addTombstone(pages.key(i, key), tombstone);
-            }
+            RecordSink spilling = (key, tombstone, _) -> spill.addTombstone(key, tombstone);
+            spilling.bury(pages);
         }
         return spill != null;
     }

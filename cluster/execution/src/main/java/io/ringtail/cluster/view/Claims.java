@@ -74,12 +74,7 @@ public final class Claims implements KeyGuard {
 
     /** A job is suspended. It claims all that its earlier starts have touched, or starts again. */
     void begin(Ticket job) {
-        writeLock.lock();
-        try {
-            beginLocked(job);
-        } finally {
-            writeLock.unlock();
-        }
+        writeLock.runLocked(() -> beginLocked(job));
     }
 
     private synchronized void beginLocked(Ticket job) {
