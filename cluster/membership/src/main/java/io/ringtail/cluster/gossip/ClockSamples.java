@@ -25,16 +25,13 @@ final class ClockSamples {
 
     /** The samples by new indexes; one that was not there is negative in {@code oldIndexes}. */
     void rearrange(int[] oldIndexes) {
-        baseMillis = rearranged(baseMillis, oldIndexes);
+        long[] basesBefore = baseMillis;
+        baseMillis = Arrays.stream(oldIndexes).mapToLong(old -> old < 0 ? NONE : basesBefore[old]).toArray();
         @Nullable ClockReading[] before = exact;
         exact = new ClockReading[oldIndexes.length];
         for (int i = 0; i < oldIndexes.length; i++) {
             exact[i] = oldIndexes[i] < 0 ? null : before[oldIndexes[i]];
         }
-    }
-
-    private static long[] rearranged(long[] samples, int[] oldIndexes) {
-        return Arrays.stream(oldIndexes).mapToLong(old -> old < 0 ? NONE : samples[old]).toArray();
     }
 
     /** The peer's clock stood at {@code peerMillis} about half way between the two times. */
@@ -56,10 +53,10 @@ final class ClockSamples {
         return readings;
     }
 
-    private static long[] known(long[] samples, IntPredicate counts) {
-        return IntStream.range(0, samples.length)
-                .filter(peer -> samples[peer] != NONE && counts.test(peer))
-                .mapToLong(peer -> samples[peer])
+    private long[] known(IntPredicate counts) {
+        return IntStream.range(0, baseMillis.length)
+                .filter(peer -> baseMillis[peer] != NONE && counts.test(peer))
+                .mapToLong(peer -> baseMillis[peer])
                 .toArray();
     }
 
@@ -73,10 +70,10 @@ final class ClockSamples {
      * that disagree the one that agrees with this node is the likelier.
      */
     long offsetMillis(long wallMillis, long nowNanos, IntPredicate counts) {
-        long[] bases = known(baseMillis, counts);
+        long[] bases = known(counts);
         if (bases.length == 0) {
             // Cut off from all: what they said last is as good a judge of this clock as ever, and better than none.
-            bases = known(baseMillis, _ -> true);
+            bases = known(_ -> true);
         }
         if (bases.length == 0) {
             return 0;

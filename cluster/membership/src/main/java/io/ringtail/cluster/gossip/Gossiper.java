@@ -5,7 +5,7 @@ import io.ringtail.cluster.clock.ClockReading;
 import io.ringtail.cluster.clock.WallClock;
 import io.ringtail.cluster.gossip.GossipMessage.Digests;
 import io.ringtail.cluster.gossip.GossipMessage.Form;
-import io.ringtail.cluster.gossip.Suspicions.Relief;
+import io.ringtail.cluster.gossip.Suspicions.Standing;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
@@ -471,11 +471,11 @@ public final class Gossiper {
         if (index == selfIndex) {
             return;
         }
-        Relief relief = suspicions.heard(index, newIncarnation, around.loop.nanoTime());
-        if (relief != Relief.NONE) {
+        Standing before = suspicions.heard(index, newIncarnation, around.loop.nanoTime());
+        if (before != Standing.TRUSTED) {
             unpublished = true;
         }
-        if (relief == Relief.UP) {
+        if (before == Standing.DOWN) {
             publish();
             long id = view.id(index);
             listeners.forEach(listener -> listener.memberUp(id));

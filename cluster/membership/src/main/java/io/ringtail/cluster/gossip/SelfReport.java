@@ -78,26 +78,24 @@ public record SelfReport(
     /** Others go by the version, so it is told even while there are no figures of the load. */
     public SelfReport withProtocolVersion(int version) {
         NodeLoad told = load.isKnown() ? load : new NodeLoad(version, 0, 0, 0, 0, 0, 0);
-        return new SelfReport(
-                epoch, keys, bytes, hintsWaiting, operationsPerSecond, refusesWrites, told, settled, clusterClientPort,
-                sentinel);
+        return with(told, settled, clusterClientPort, sentinel);
     }
 
     public SelfReport withSettled(Settled other) {
-        return with(other, clusterClientPort, sentinel);
+        return with(load, other, clusterClientPort, sentinel);
     }
 
     public SelfReport withClusterClientPort(int port) {
-        return with(settled, port, sentinel);
+        return with(load, settled, port, sentinel);
     }
 
     public SelfReport withSentinel(SentinelState other) {
-        return with(settled, clusterClientPort, other);
+        return with(load, settled, clusterClientPort, other);
     }
 
-    private SelfReport with(Settled otherSettled, int port, SentinelState otherSentinel) {
+    private SelfReport with(NodeLoad otherLoad, Settled otherSettled, int port, SentinelState otherSentinel) {
         return new SelfReport(
-                epoch, keys, bytes, hintsWaiting, operationsPerSecond, refusesWrites, load, otherSettled, port,
+                epoch, keys, bytes, hintsWaiting, operationsPerSecond, refusesWrites, otherLoad, otherSettled, port,
                 otherSentinel);
     }
 

@@ -1,9 +1,12 @@
 package io.ringtail.cluster.gossip;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,21 +21,16 @@ import org.jspecify.annotations.Nullable;
  * still about; and since heartbeats reach all, who is dead is soon silent to all.
  */
 final class Suspicions {
-    /** What a heartbeat that moved has changed. */
-    enum Relief {
-        NONE,
-        /** It was suspected. */
+    enum Standing {
         TRUSTED,
-        /** It was down. */
-        UP
+        SUSPECTED,
+        /** A member that is down is suspected too. */
+        DOWN
     }
 
     private final GossipOptions options;
     private PhiAccrualDetector[] detectors = new PhiAccrualDetector[0];
-    private boolean[] suspected = new boolean[0];
-    private boolean[] down = new boolean[0];
-    private int suspectedCount;
-    private int downCount;
+    private Standing[] standings = new Standing[0];
 
     Suspicions(GossipOptions options) {
         this.options = options;
@@ -45,21 +43,14 @@ final class Suspicions {
     void rearrange(int[] oldIndexes, long nowNanos) {
         int count = oldIndexes.length;
         PhiAccrualDetector[] nextDetectors = new PhiAccrualDetector[count];
-        boolean[] nextSuspected = new boolean[count];
-        boolean[] nextDown = new boolean[count];
-        suspectedCount = 0;
-        downCount = 0;
+        Standing[] nextStandings = new Standing[count];
         for (int i = 0; i < count; i++) {
             int old = oldIndexes[i];
             nextDetectors[i] = old >= 0 ? detectors[old] : new PhiAccrualDetector(options, nowNanos);
-            nextSuspected[i] = old >= 0 && suspected[old];
-            nextDown[i] = old >= 0 && down[old];
-            suspectedCount += nextSuspected[i] ? 1 : 0;
-            downCount += nextDown[i] ? 1 : 0;
+            nextStandings[i] = old >= 0 ? standings[old] : Standing.TRUSTED;
         }
         detectors = nextDetectors;
-        suspected = nextSuspected;
-        down = nextDown;
+        standings = nextStandings;
     }
 
     /** For so long it was this node that did not listen. */
@@ -69,48 +60,36 @@ final class Suspicions {
         }
     }
 
-    /** The member's heartbeat has moved, or a new incarnation of it has been heard of. */
-    Relief heard(int index, boolean newIncarnation, long nowNanos) {
+    /** The member's heartbeat has moved, or a new incarnation of it has been heard of. Returns its standing so far. */
+    Standing heard(int index, boolean newIncarnation, long nowNanos) {
         if (newIncarnation) {
             detectors[index] = new PhiAccrualDetector(options, nowNanos);
         } else {
             detectors[index].heard(nowNanos);
         }
-        if (!suspected[index]) {
-            return Relief.NONE;
-        }
-        suspected[index] = false;
-        suspectedCount--;
-        if (!down[index]) {
-            return Relief.TRUSTED;
-        }
-        down[index] = false;
-        downCount--;
-        return Relief.UP;
+        Standing before = standings[index];
+        standings[index] = Standing.TRUSTED;
+        return before;
     }
 
     /** Suspects who has been silent for too long; returns whether somebody has. */
     boolean suspect(int selfIndex, long nowNanos) {
-        int before = suspectedCount;
+        boolean isAnyNew = false;
         for (int i = 0; i < detectors.length; i++) {
-            if (i != selfIndex && !suspected[i] && detectors[i].isSuspected(nowNanos)) {
-                suspected[i] = true;
-                suspectedCount++;
+            if (i != selfIndex && !isSuspected(i) && detectors[i].isSuspected(nowNanos)) {
+                standings[i] = Standing.SUSPECTED;
+                isAnyNew = true;
             }
         }
-        return suspectedCount > before;
+        return isAnyNew;
     }
 
     /** Takes for down whom another suspects too; returns who was not before. */
     List<Integer> condemn(int selfIndex, GossipView view) {
-        if (suspectedCount == downCount) {
-            return List.of();
-        }
         List<Integer> fallen = new ArrayList<>();
-        for (int i = 0; i < down.length; i++) {
-            if (suspected[i] && !down[i] && isSeconded(i, selfIndex, view)) {
-                down[i] = true;
-                downCount++;
+        for (int i = 0; i < standings.length; i++) {
+            if (standings[i] == Standing.SUSPECTED && isSeconded(i, selfIndex, view)) {
+                standings[i] = Standing.DOWN;
                 fallen.add(i);
             }
         }
@@ -120,8 +99,8 @@ final class Suspicions {
     /** Whether a member that is not suspected itself suspects that one too, or none is left that could. */
     private boolean isSeconded(int index, int selfIndex, GossipView view) {
         boolean hasOthers = false;
-        for (int i = 0; i < suspected.length; i++) {
-            if (i != selfIndex && !suspected[i]) {
+        for (int i = 0; i < standings.length; i++) {
+            if (i != selfIndex && !isSuspected(i)) {
                 @Nullable MemberState state = view.state(i);
                 if (state != null && state.suspects().contains(view.id(index))) {
                     return true;
@@ -133,45 +112,35 @@ final class Suspicions {
     }
 
     boolean isSuspected(int index) {
-        return suspected[index];
+        return standings[index] != Standing.TRUSTED;
     }
 
     boolean isDown(int index) {
-        return down[index];
+        return standings[index] == Standing.DOWN;
     }
 
     int suspectedCount() {
-        return suspectedCount;
+        return (int) indexesWhere(this::isSuspected).count();
     }
 
     /** The ids of the suspected, as many as a state may hold. */
     Set<Long> suspects(GossipView view) {
-        if (suspectedCount == 0) {
-            return Set.of();
-        }
-        Set<Long> ids = new HashSet<>();
-        for (int i = 0; i < suspected.length && ids.size() < MemberState.MAX_SUSPECTS; i++) {
-            if (suspected[i]) {
-                ids.add(view.id(i));
-            }
-        }
-        return ids;
+        return Arrays.stream(idsWhere(this::isSuspected, view))
+                .limit(MemberState.MAX_SUSPECTS)
+                .boxed()
+                .collect(Collectors.toSet());
     }
 
     /** What other threads get to see. */
     Liveness liveness(GossipView view) {
-        return new Liveness(
-                idsWhere(down, downCount, view), idsWhere(suspected, suspectedCount, view), view.states());
+        return new Liveness(idsWhere(this::isDown, view), idsWhere(this::isSuspected, view), view.states());
     }
 
-    private static long[] idsWhere(boolean[] flags, int count, GossipView view) {
-        long[] ids = new long[count];
-        int at = 0;
-        for (int i = 0; i < flags.length; i++) {
-            if (flags[i]) {
-                ids[at++] = view.id(i);
-            }
-        }
-        return ids;
+    private long[] idsWhere(IntPredicate isSo, GossipView view) {
+        return indexesWhere(isSo).mapToLong(view::id).toArray();
+    }
+
+    private IntStream indexesWhere(IntPredicate isSo) {
+        return IntStream.range(0, standings.length).filter(isSo);
     }
 }
