@@ -1,8 +1,8 @@
 package io.ringtail.server.config;
 
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -18,28 +18,21 @@ final class BindAddresses {
 
     /** @param words as an operator gives them; one that begins with a hyphen is of an address that may be missing */
     static List<String> of(List<String> words) {
-        Set<String> hosts = new LinkedHashSet<>();
+        // Each host once, in the form in which it came first.
+        Map<String, String> byHost = new LinkedHashMap<>();
         for (String word : words) {
-            String host = host(word);
-            hosts.add(ALL_OF_IPV6.contains(host) ? "::" : host);
+            String mark = word.startsWith("-") ? "-" : "";
+            String given = word.substring(mark.length());
+            String host = ALL_OF_IPV6.contains(given) ? "::" : given;
+            byHost.putIfAbsent(host, mark + host);
         }
-        if (hosts.contains(ALL) || (hosts.contains(ALL_OF_IPV4) && hosts.contains("::"))) {
+        boolean hasAllOfIpv4 = byHost.containsKey(ALL_OF_IPV4);
+        if (byHost.containsKey(ALL) || (hasAllOfIpv4 && byHost.containsKey("::"))) {
             return List.of(ALL);
         }
-        boolean hasAllOfIpv4 = hosts.contains(ALL_OF_IPV4);
-        List<String> needed = new ArrayList<>();
-        for (String word : words) {
-            String host = host(word);
-            boolean isIncluded = hasAllOfIpv4 && !host.equals(ALL_OF_IPV4) && host.matches("[0-9]+(\\.[0-9]+){3}");
-            // Each host once, in the form in which it came first.
-            if (!isIncluded && hosts.remove(ALL_OF_IPV6.contains(host) ? "::" : host)) {
-                needed.add(ALL_OF_IPV6.contains(host) ? word.substring(0, word.length() - host.length()) + "::" : word);
-            }
+        if (hasAllOfIpv4) {
+            byHost.keySet().removeIf(host -> !host.equals(ALL_OF_IPV4) && host.matches("[0-9]+(\\.[0-9]+){3}"));
         }
-        return needed;
-    }
-
-    private static String host(String word) {
-        return word.startsWith("-") ? word.substring(1) : word;
+        return List.copyOf(byHost.values());
     }
 }
