@@ -94,11 +94,7 @@ public final class Request {
      * {@link #reset}.
      */
     Request handOver() {
-        Request taken = new Request();
-        taken.array = array;
-        taken.offsets = offsets;
-        taken.sizes = sizes;
-        taken.count = count;
+        Request taken = new Request(array, offsets, sizes, count);
         offsets = new int[INITIAL_ARGUMENTS];
         sizes = new int[INITIAL_ARGUMENTS];
         count = 0;

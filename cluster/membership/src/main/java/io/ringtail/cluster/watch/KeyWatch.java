@@ -393,12 +393,8 @@ public final class KeyWatch {
         return !isStopped && deadlines.first().millis() <= nowMillis && clock.isKnown() ? deadlines.first() : null;
     }
 
-    private synchronized @Nullable Deadline takeOverwritten() {
-        return overwritten.poll();
-    }
-
-    private synchronized @Nullable Deadline takeReleased() {
-        return released.poll();
+    private synchronized @Nullable Deadline take(ArrayDeque<Deadline> queue) {
+        return queue.poll();
     }
 
     /** Returns false if the deadline waits for a command, and is parked. */
@@ -436,7 +432,7 @@ public final class KeyWatch {
         try (StoreSession data = store.session()) {
             ExpiryCheck check = new ExpiryCheck(data, witnesses);
             Deadline due;
-            for (int i = 0; i < OVERWRITTEN_MAX && (due = takeOverwritten()) != null; i++) {
+            for (int i = 0; i < OVERWRITTEN_MAX && (due = take(overwritten)) != null; i++) {
                 lookAtOverwritten(check, due);
             }
             for (int i = 0; i < DEADLINES_PER_TASK && (due = due(nowMillis)) != null; i++) {
@@ -444,7 +440,7 @@ public final class KeyWatch {
                     lookAt(check, due, record);
                 }
             }
-            for (int i = 0; i < DEADLINES_PER_TASK && (due = takeReleased()) != null; i++) {
+            for (int i = 0; i < DEADLINES_PER_TASK && (due = take(released)) != null; i++) {
                 lookAt(check, due, record);
             }
         } finally {

@@ -18,10 +18,6 @@ public final class NodeThreads {
         return builder().name(role + "-", 1).factory();
     }
 
-    public static Thread unstarted(String name, Runnable work) {
-        return builder().name(name).unstarted(work);
-    }
-
     public static Thread start(String name, Runnable work) {
         return builder().name(name).start(work);
     }

@@ -134,7 +134,7 @@ final class Admission implements PeerSocket.User {
         long nodeId = from.identity().nodeId();
         if (!from.hasSecret() && network.guard().known().isKeyless(nodeId)) {
             // Finding the member at its address tells this node the member's incarnation, or its key.
-            network.peerContacted(nodeId);
+            network.alive(nodeId);
             if (from.key() == null && namesCluster(from)) {
                 state = State.CALLING_BACK;
                 callBackEndNanos = System.nanoTime() + CALL_BACK_NANOS;
@@ -229,7 +229,7 @@ final class Admission implements PeerSocket.User {
         byte[] ready = Handshake.encodeReady(accepted.answer());
         socket.queue(ready, 0, ready.length);
         socket.channel().config().setAutoRead(true);
-        network.peerContacted(from.identity().nodeId());
+        network.alive(from.identity().nodeId());
     }
 
     /** Without the port, which differs at each attempt. */

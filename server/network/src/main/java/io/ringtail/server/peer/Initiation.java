@@ -43,7 +43,6 @@ final class Initiation implements PeerSocket.User {
     private byte[] challenge = new byte[0];
     private Handshake.@Nullable Challenge answered;
     private @Nullable Proofs proofs;
-    private int version;
     private String secret = "";
     private long helloNanos;
     private long clockAheadMillis;
@@ -165,7 +164,7 @@ final class Initiation implements PeerSocket.User {
         challenge = java.util.Arrays.copyOfRange(bytes, offset, offset + size);
         Handshake.Identity other = received.identity();
         answered = received;
-        version = received.version();
+        int version = received.version();
         PeerSocket made = java.util.Objects.requireNonNull(socket);
         made.peer(other.nodeId());
         if (links.network().faults().isCut(other.nodeId())) {
@@ -216,7 +215,7 @@ final class Initiation implements PeerSocket.User {
             links.network().unreached().isOver(noContact());
         }
         OutgoingLink found = link == null ? links.linkOfContact(other.nodeId(), host, port) : link;
-        found.up(made, version, received.loop(), clockAheadMillis);
+        found.up(made, received.version(), received.loop(), clockAheadMillis);
         if (reached != null) {
             reached.accept(other.nodeId());
         }

@@ -202,7 +202,7 @@ final class OutgoingLink implements PeerSocket.User {
         serving = servedBy;
         maybePair();
         links.listener().linkUp(memberId);
-        links.network().peerContacted(memberId);
+        links.network().alive(memberId);
     }
 
     /** The attempt came to nothing. @param reason for the log */

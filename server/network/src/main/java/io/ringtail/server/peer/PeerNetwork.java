@@ -12,7 +12,6 @@ import io.ringtail.server.loop.TroubleLog;
 import io.ringtail.server.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -253,10 +252,7 @@ public final class PeerNetwork implements Links {
     }
 
     Handshake.Nonce nonce() {
-        byte[] random = new byte[16];
-        RANDOM.nextBytes(random);
-        ByteBuffer words = ByteBuffer.wrap(random);
-        return new Handshake.Nonce(words.getLong(), words.getLong());
+        return new Handshake.Nonce(RANDOM.nextLong(), RANDOM.nextLong());
     }
 
     /** Says so when the clock of a node is far from ours. */
@@ -279,13 +275,9 @@ public final class PeerNetwork implements Links {
         boolean ignored = isSo ? running.add(memberId) : running.remove(memberId);
     }
 
+    /** A node has connected, or has been reached by a loop: every loop that has no link to it tries again now. */
     @Override
     public void alive(long memberId) {
-        peerContacted(memberId);
-    }
-
-    /** A node has connected, or has been reached by a loop: every loop that has no link to it tries again now. */
-    void peerContacted(long memberId) {
         for (LoopLinks links : all()) {
             links.loop().execute(() -> links.peerContacted(memberId));
         }
