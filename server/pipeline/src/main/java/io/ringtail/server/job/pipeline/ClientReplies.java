@@ -290,11 +290,11 @@ public final class ClientReplies implements HeldReply.Owner {
             return;
         }
         client.pending.repeats(reads.group());
-        ShownReads.Doubtful doubtful = reads.doubtful();
-        delegates.repeat(reads, doubtful.requests(), repeated -> {
+        int[] replyIndexes = reads.group().doubtfulReplies().stream().toArray();
+        delegates.repeat(reads, repeated -> {
             // What was shown of these keys meanwhile may be older than what they are now known to be.
             client.pending.repeats(reads.group());
-            first.repeated(doubtful.replyIndexes(), repeated);
+            first.repeated(replyIndexes, repeated);
         });
     }
 

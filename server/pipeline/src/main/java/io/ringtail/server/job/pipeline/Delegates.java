@@ -2,7 +2,6 @@ package io.ringtail.server.job.pipeline;
 
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.protocol.Request;
 import io.ringtail.server.job.Job;
 import io.ringtail.server.job.JobState;
 import io.ringtail.server.metrics.ErrorCounts.Access;
@@ -59,7 +58,7 @@ public interface Delegates {
     void runAside(List<Job> jobs, ClientState client, Consumer<byte[]> replied);
 
     /** Runs reads again, and hands over their replies one after the other. */
-    void repeat(ShownReads shown, List<Request> reads, Consumer<byte[]> replied);
+    void repeat(ShownReads shown, Consumer<byte[]> replied);
 
     /** @param replied is given null if the job is to run again */
     void runParts(Parts parts, Caller caller, ClientState client, Consumer<byte @Nullable []> replied);

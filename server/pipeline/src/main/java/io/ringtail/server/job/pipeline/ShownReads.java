@@ -36,14 +36,13 @@ public final class ShownReads {
     private @Nullable ReadGroup group;
 
     /** Starts with none. */
-    ShownReads begin(Caller of, @Nullable ConsistencyLevel level, Showings showingsLeft) {
+    void begin(Caller of, @Nullable ConsistencyLevel level, Showings showingsLeft) {
         showings = showingsLeft;
         caller = of;
         readLevel = level;
         requests.beginBare();
         count = 0;
         group = null;
-        return this;
     }
 
     /** Whether a read can be kept with those that are here: what it depends on is kept once for all of them. */
@@ -126,8 +125,8 @@ public final class ShownReads {
         return readLevel;
     }
 
-    /** The commands that have to be run again, and the indexes of their replies, both in order. */
-    Doubtful doubtful() {
+    /** The commands that have to be run again, in order. */
+    public List<Request> doubtful() {
         BitSet indexes = group().doubtfulReplies();
         List<Request> doubtful = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -136,10 +135,6 @@ public final class ShownReads {
                 doubtful.add(read(offsets[i], end - offsets[i]));
             }
         }
-        return new Doubtful(doubtful, indexes.stream().toArray());
+        return doubtful;
     }
-
-    /** @param replyIndexes of the replies to {@code requests} */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Doubtful(List<Request> requests, int[] replyIndexes) {}
 }

@@ -5,7 +5,6 @@ import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.node.DataLoop;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.protocol.ReplyWriter;
-import io.ringtail.protocol.Request;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Destination;
 import io.ringtail.server.job.Job;
@@ -140,11 +139,11 @@ public final class Pipelines implements Owners, Delegates {
     }
 
     @Override
-    public void repeat(ShownReads shown, List<Request> reads, Consumer<byte[]> replied) {
+    public void repeat(ShownReads shown, Consumer<byte[]> replied) {
         ClientState state = new ClientState();
         state.readLevel(shown.readLevel());
         state.staysOnLoop(true);
-        List<Job> jobs = reads.stream()
+        List<Job> jobs = shown.doubtful().stream()
                 .map(read -> clients.job(Origin.RETRY, shown.caller(), read))
                 .toList();
         jobs.forEach(shown::inform);
