@@ -1,6 +1,5 @@
 package io.ringtail.server.metrics;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +32,8 @@ public final class Metrics {
 
     private record Totals(long nanos, long commands, long receivedBytes, long sentBytes) {}
 
+    private record Busy(AtomicLong nanos, DecayingRate rate) {}
+
     private final List<ThreadMetrics> threads = new CopyOnWriteArrayList<>();
     private final long startNanos = System.nanoTime();
 
@@ -58,8 +59,7 @@ public final class Metrics {
     public volatile Map<String, Long> cacheBytes = Map.of();
 
     /** Nanoseconds that each event loop was at work, one cell a loop, which its loop alone writes. */
-    private final List<AtomicLong> busy = new CopyOnWriteArrayList<>();
-    private final List<DecayingRate> busyRates = new ArrayList<>();
+    private final List<Busy> busy = new CopyOnWriteArrayList<>();
     private final DecayingRate commandRate = new DecayingRate(0, startNanos);
     private final DecayingRate cpuRate = new DecayingRate(NodeUse.cpuNanos(), startNanos);
     private Totals last = new Totals(startNanos, 0, 0, 0);
@@ -75,10 +75,7 @@ public final class Metrics {
     /** Where one more event loop counts the nanoseconds that it is at work. Nobody else writes there. */
     public AtomicLong newLoop() {
         AtomicLong nanos = new AtomicLong();
-        synchronized (this) {
-            busyRates.add(new DecayingRate(0, System.nanoTime()));
-            busy.add(nanos);
-        }
+        busy.add(new Busy(nanos, new DecayingRate(0, System.nanoTime())));
         return nanos;
     }
 
@@ -146,8 +143,8 @@ public final class Metrics {
             return;
         }
         double busiest = 0;
-        for (int i = 0; i < busyRates.size(); i++) {
-            busiest = Math.max(busiest, busyRates.get(i).update(busy.get(i).getPlain(), now.nanos));
+        for (Busy loop : busy) {
+            busiest = Math.max(busiest, loop.rate.update(loop.nanos.getPlain(), now.nanos));
         }
         double cpuNanos = cpuRate.update(NodeUse.cpuNanos(), now.nanos);
         rates = new Rates(
