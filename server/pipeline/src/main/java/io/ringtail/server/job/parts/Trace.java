@@ -5,6 +5,7 @@ import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.command.Command;
 import io.ringtail.server.command.service.ClusterView;
+import io.ringtail.server.command.service.Fields;
 import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.job.Job;
@@ -12,6 +13,7 @@ import io.ringtail.server.job.run.CommandErrors;
 import io.ringtail.server.session.Caller;
 import io.ringtail.server.session.Parts;
 import io.ringtail.server.session.Session;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -74,26 +76,20 @@ public final class Trace implements Parts {
         out.arrayHeader(2);
         out.raw(reply, 0, reply.length);
         ClusterView cluster = services.data().cluster();
-        out.mapHeader(4);
-        out.bulk("coordinator");
-        out.bulk(NodeIds.name(services.data().nodeId()));
-        out.bulk("epoch");
-        out.integer(
-                cluster == null || !cluster.node().isMember()
-                        ? 0
-                        : cluster.node().ring().epoch());
-        out.bulk("lost-steps");
-        out.integer(trace.lostCount());
-        out.bulk("steps");
-        List<RequestTrace.Step> steps = trace.steps();
-        out.arrayHeader(steps.size());
-        for (RequestTrace.Step step : steps) {
-            out.arrayHeader(4);
-            out.integer(step.nanos() / 1000);
-            out.bulk(step.memberId() == 0 ? "" : NodeIds.name(step.memberId()));
-            out.bulk(step.what());
-            out.bulk(step.detail());
+        long epoch = cluster == null || !cluster.node().isMember()
+                ? 0
+                : cluster.node().ring().epoch();
+        List<List<Object>> steps = new ArrayList<>();
+        for (RequestTrace.Step step : trace.steps()) {
+            String member = step.memberId() == 0 ? "" : NodeIds.name(step.memberId());
+            steps.add(List.of(step.nanos() / 1000, member, step.what(), step.detail()));
         }
+        new Fields()
+                .add("coordinator", NodeIds.name(services.data().nodeId()))
+                .add("epoch", epoch)
+                .add("lost-steps", trace.lostCount())
+                .add("steps", steps)
+                .writeTo(out);
         return out.takeBytes();
     }
 }
