@@ -6,20 +6,16 @@ import java.util.function.BooleanSupplier;
 /** A session's socket, as far as commands may act on it. Safe for concurrent use. */
 public interface Connection {
     /** Whether the client has come by the Unix socket. Both its addresses are then {@code PATH:0}. */
-    default boolean isUnixSocket() {
-        return false;
-    }
+    boolean isUnixSocket();
 
     /** Closes it at once; what was not sent is lost. */
     void kill();
 
     /** Runs no more of its requests, answers those that have begun, and closes it. */
-    default void dismiss() {
-        kill();
-    }
+    void dismiss();
 
     /** Closes it if a condition holds, which is tested on the connection's loop. */
-    default void killIf(BooleanSupplier condition) {}
+    void killIf(BooleanSupplier condition);
 
     /**
      * Sends bytes that are encoded already, between two replies; closes the connection when its peer has left too much
@@ -28,27 +24,19 @@ public interface Connection {
     void push(byte[] encoded);
 
     /** False once it is going to be closed: nothing more need be encoded for it. On the connection's loop. */
-    default boolean takesPushes() {
-        return true;
-    }
+    boolean takesPushes();
 
     /** Answers the current command with pushed messages in place of a reply. On the connection's loop. */
-    default void answerByPush(byte[] encoded) {}
+    void answerByPush(byte[] encoded);
 
     /** Called by any thread. */
-    default boolean isOpen() {
-        return true;
-    }
+    boolean isOpen();
 
     /** Completes with the bytes that its peer has not taken yet, all that were pushed before included. */
-    default CompletableFuture<Long> unsentBytes() {
-        return CompletableFuture.completedFuture(outputBytes());
-    }
+    CompletableFuture<Long> unsentBytes();
 
     /** Completes with whether none of its commands is under way, other than one that is paused or blocked. */
-    default CompletableFuture<Boolean> isAtRest() {
-        return CompletableFuture.completedFuture(true);
-    }
+    CompletableFuture<Boolean> isAtRest();
 
     /** Looks again at a request that was postponed. */
     void resume();
@@ -69,5 +57,5 @@ public interface Connection {
     void giveWay(String error);
 
     /** Ends a wait for elements as its timeout would, or with an error. Called by any thread. */
-    default void unblock(boolean withError) {}
+    void unblock(boolean withError);
 }
