@@ -66,15 +66,6 @@ public abstract class ModuleTree extends OpenTree {
         return numbers;
     }
 
-    public final long entryCount() {
-        return tree.count();
-    }
-
-    /** The tree, standing at the entry of a rank. */
-    public final Tree entry(long rank) {
-        return tree.seek(rank);
-    }
-
     /** Begins to fill this tree, which was opened to be replaced, with data that are not trusted. */
     public final Restoration restore(long[] summary) {
         return new Restoration(summary);

@@ -38,9 +38,9 @@ public final class EntryDump {
         for (long number : summary) {
             out.unsigned(number);
         }
-        out.unsigned(tree.entryCount());
-        for (long rank = 0; rank < tree.entryCount(); rank++) {
-            Tree entry = tree.entry(rank);
+        out.unsigned(tree.size());
+        for (long rank = 0; rank < tree.size(); rank++) {
+            Tree entry = tree.entries().seek(rank);
             out.string(entry.keyArray(), entry.keyOffset(), entry.keySize());
             out.string(entry.valueArray(), entry.valueOffset(), entry.valueSize());
         }

@@ -62,10 +62,6 @@ final class StreamDump {
 
     // ---- writing
 
-    static void write(OpenStream stream, RdbWriter out) {
-        write(stream, 0, stream.size(), out);
-    }
-
     /** Writes the entries {@code [from, to)}. Groups and producers come only with the last entry. */
     static void write(OpenStream stream, long from, long to, RdbWriter out) {
         List<ConsumerGroup> groups = to < stream.size() ? List.of() : stream.groups();

@@ -59,7 +59,7 @@ public final class TreeDump {
     public static RdbWriter write(OpenTree collection) {
         RdbWriter out = new RdbWriter(0);
         if (collection instanceof OpenStream stream) {
-            StreamDump.write(stream, out);
+            StreamDump.write(stream, 0, stream.size(), out);
             return out.finish();
         }
         out.type(collection instanceof OpenList ? LIST : SORTED);
@@ -121,7 +121,7 @@ public final class TreeDump {
     }
 
     private static double sizedScore(RdbReader in) {
-        int size = in.raw(1)[0] & 0xFF;
+        int size = in.u8();
         if (size >= PLUS_INFINITY) {
             return size == PLUS_INFINITY ? Double.POSITIVE_INFINITY : Double.NEGATIVE_INFINITY;
         }

@@ -54,8 +54,7 @@ final class GeoPolygon implements GeoShape {
     }
 
     /** The place above the mean of the vertices, as points in space. */
-    @Override
-    public GeoPoint center() {
+    GeoPoint center() {
         double x = 0;
         double y = 0;
         double z = 0;

@@ -15,9 +15,6 @@ sealed interface GeoShape permits GeoArea, GeoPolygon {
         }
     }
 
-    /** Where distances are measured from. */
-    GeoPoint center();
-
     boolean contains(GeoPoint point);
 
     /** Up to nine cells that cover it. */

@@ -64,7 +64,7 @@ final class PendingCommands {
         ConsumerGroup group = call.open(stream, 1, CHANGE) ? stream.group(call.bytes(2)) : null;
         int count = 0;
         if (group != null) {
-            for (StreamId id : StreamIds.all(call, 3)) {
+            for (StreamId id : StreamIds.between(call, 3, call.count())) {
                 count += group.acknowledge(id) ? 1 : 0;
             }
             stream.commit();

@@ -172,7 +172,7 @@ public final class StreamCommands {
 
     private static void xdel(Call call) {
         OpenStream stream = call.trees().stream();
-        List<StreamId> ids = call.open(stream, 1, CHANGE) ? StreamIds.all(call, 2) : List.of();
+        List<StreamId> ids = call.open(stream, 1, CHANGE) ? StreamIds.between(call, 2, call.count()) : List.of();
         long before = stream.size();
         ids.forEach(stream::delete);
         answerRemoved(call, before - stream.size(), KeyEvent.XDEL);

@@ -42,11 +42,6 @@ final class StreamIds {
         return isLast ? excluded.previous() : excluded.next();
     }
 
-    /** All arguments from {@code first} on. */
-    static List<StreamId> all(Call call, int first) {
-        return between(call, first, call.count());
-    }
-
     /** The arguments {@code [first, end)}. */
     static List<StreamId> between(Call call, int first, int end) {
         return IntStream.range(first, end).mapToObj(index -> exact(call, index)).toList();

@@ -42,14 +42,14 @@ final class CountMinMerge {
         OpenCountMin sketch = open(call, 1, READ);
         long width = sketch.width();
         long depth = sketch.depth();
-        long entries = sketch.entryCount();
+        long entries = sketch.size();
         long[] weights = readWeights(call);
         for (int i = 0; i < weights.length; i++) {
             sketch = open(call, FIRST_SOURCE + i, READ);
             if (sketch.width() != width || sketch.depth() != depth) {
                 throw new CommandException("CMS: width/depth is not equal");
             }
-            entries += sketch.entryCount();
+            entries += sketch.size();
         }
         // Each slice that has a block opens all sources, however few blocks they have.
         long slices = Math.min(entries + 1, Math.ceilDiv(sketch.blockCount(), SLICE_BLOCKS));

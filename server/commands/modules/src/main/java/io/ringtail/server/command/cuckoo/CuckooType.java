@@ -217,7 +217,7 @@ public final class CuckooType extends FilterType<OpenCuckoo> {
     @Override
     protected void scanDump(Call call) {
         OpenCuckoo filter = require(call);
-        if (filter.entryCount() == 0 || !FilterChunks.answerNext(call, filter)) {
+        if (filter.size() == 0 || !FilterChunks.answerNext(call, filter)) {
             call.reply().arrayHeader(2);
             call.reply().integer(0);
             call.reply().nullBulk();

@@ -33,7 +33,7 @@ public final class FilterChunks {
     /** Answers the next iterator and chunk of an open filter. Returns false, and answers nothing, at the end. */
     public static boolean answerNext(Call call, OpenFilter filter) {
         long iterator = call.integer(2, 0, BAD_ITERATOR);
-        if (iterator > filter.entryCount()) {
+        if (iterator > filter.size()) {
             return false;
         }
         EntryBytes chunk =
@@ -42,8 +42,8 @@ public final class FilterChunks {
             Arrays.stream(filter.summary()).forEach(chunk::addLong);
             iterator = 1;
         } else {
-            for (; iterator <= filter.entryCount() && chunk.size() < CHUNK_BYTES; iterator++) {
-                Tree entry = filter.entry(iterator - 1);
+            for (; iterator <= filter.size() && chunk.size() < CHUNK_BYTES; iterator++) {
+                Tree entry = filter.entries().seek(iterator - 1);
                 chunk.add(entry.key()).addInt(entry.valueSize()).add(entry.value());
             }
         }
