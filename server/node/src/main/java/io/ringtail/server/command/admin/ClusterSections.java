@@ -35,6 +35,7 @@ record ClusterSections(Services services) {
         Topology topology = node.ring().topology();
         boolean isMember = node.isMember();
         Availability availability = view.availability();
+        double imbalancePercent = isMember ? Shares.of(node.ring()).imbalancePercent() : 0;
         RepairCounters repairs = node.antiEntropy().counters();
         Map<Long, PeerMetrics.Link> links = view.traffic().links();
         lines.add("cluster_member", isMember ? 1 : 0)
@@ -54,14 +55,7 @@ record ClusterSections(Services services) {
                 .add("cluster_partitions_unwritable", availability.unwritable())
                 .add("clock_ahead_millis", node.clockAheadMillis())
                 .add("cluster_members_suspected", node.liveness().suspectedCount())
-                .add(
-                        "cluster_share_imbalance_percent",
-                        isMember
-                                ? String.format(
-                                        Locale.ROOT,
-                                        "%.1f",
-                                        Shares.of(node.ring()).imbalancePercent())
-                                : "0.0")
+                .add("cluster_share_imbalance_percent", String.format(Locale.ROOT, "%.1f", imbalancePercent))
                 .add("cluster_partitions_moving", isMember ? topology.movingPartitions() : 0)
                 .add("cluster_partitions_catching_up", node.partitionsCatchingUp())
                 .add("cluster_slots_out_of_sync", node.slotsOutOfSync())
@@ -184,18 +178,8 @@ record ClusterSections(Services services) {
         List<FollowerFigures> followers =
                 services.readers().followers(!call.job().isInTransaction() && !call.inScript());
         lines.add("followers", followers.size())
-                .add(
-                        "followers_behind_millis",
-                        followers.stream()
-                                .mapToLong(FollowerFigures::behindMillis)
-                                .max()
-                                .orElse(0))
-                .add(
-                        "followers_left_out",
-                        followers.stream()
-                                .mapToLong(FollowerFigures::leftOut)
-                                .max()
-                                .orElse(0));
+                .add("followers_behind_millis", largest(followers, FollowerFigures::behindMillis))
+                .add("followers_left_out", largest(followers, FollowerFigures::leftOut));
         for (int i = 0; i < followers.size(); i++) {
             FollowerFigures of = followers.get(i);
             lines.add(
@@ -204,12 +188,10 @@ record ClusterSections(Services services) {
                             + of.behindMillis() + ",left_out=" + of.leftOut());
         }
         List<FeedFigures> feeds = services.readers().feeds();
-        lines.add("feeds", feeds.size())
-                .add(
-                        "feeds_behind_millis",
-                        feeds.stream()
-                                .mapToLong(FeedFigures::behindMillis)
-                                .max()
-                                .orElse(0));
+        lines.add("feeds", feeds.size()).add("feeds_behind_millis", largest(feeds, FeedFigures::behindMillis));
+    }
+
+    private static <T> long largest(List<T> all, ToLongFunction<T> figure) {
+        return all.stream().mapToLong(figure).max().orElse(0);
     }
 }

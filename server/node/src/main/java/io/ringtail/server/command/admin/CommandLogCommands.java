@@ -17,20 +17,12 @@ import io.ringtail.server.metrics.Traffic;
 import java.util.List;
 
 /** {@code SLOWLOG}, and {@code COMMANDLOG}, which also has large requests and replies. Safe for concurrent use. */
-final class CommandLogCommands {
+record CommandLogCommands(SlowLog slow, Traffic traffic) {
     private static final String TYPE = "<SLOW|LARGE-REQUEST|LARGE-REPLY>";
     private static final int USUAL_COUNT = 10;
 
-    private final SlowLog slow;
-    private final Traffic traffic;
-
-    private CommandLogCommands(Services services) {
-        slow = services.slowLog();
-        traffic = services.metrics().traffic;
-    }
-
     static void register(CommandTable table, Services services) {
-        CommandLogCommands commands = new CommandLogCommands(services);
+        CommandLogCommands commands = new CommandLogCommands(services.slowLog(), services.metrics().traffic);
         commands.addSlowlog(table);
         commands.addCommandlog(table);
         List.of(

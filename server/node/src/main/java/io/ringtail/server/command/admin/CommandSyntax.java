@@ -124,9 +124,7 @@ final class CommandSyntax {
         if (behind.isEmpty()) {
             return new CommandArgument(word.toLowerCase(Locale.ROOT), "pure-token", word, false, false, List.of());
         }
-        return behind.size() == 1
-                ? behind.getFirst().withToken(word)
-                : block(behind).withToken(word);
+        return block(behind).withToken(word);
     }
 
     private boolean skipsRepetitionOf(List<CommandArgument> arguments) {

@@ -96,17 +96,13 @@ final class ServerCommands {
     }
 
     private void save(Call call) {
-        flush();
-        call.reply().ok();
-    }
-
-    private void flush() {
         try {
             services.data().flush();
         } catch (IOException e) {
             LOG.error("saving failed", e);
             throw new CommandException("ERR saving failed: " + FileFailure.message(e));
         }
+        call.reply().ok();
     }
 
     private void bgsave(Call call) {

@@ -172,7 +172,7 @@ public record ClusterCommands(Services services) {
             int assigned, int ok, int suspected, int failed, int known, int size, long epoch, long sent, long received) {
         boolean isOk = assigned > 0 && failed == 0;
         return "cluster_state:" + (isOk ? "ok" : "fail")
-                + "\r\ncluster_slots_assigned:" + (assigned > 0 ? HashSlot.COUNT : 0)
+                + "\r\ncluster_slots_assigned:" + assigned
                 + "\r\ncluster_slots_ok:" + ok
                 + "\r\ncluster_slots_pfail:" + suspected
                 + "\r\ncluster_slots_fail:" + failed

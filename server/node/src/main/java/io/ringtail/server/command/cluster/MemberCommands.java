@@ -82,7 +82,8 @@ public record MemberCommands(Services services) {
 
     private void replace(Call call) {
         long successor = NodeIds.parse(call.text(2));
-        change(call, departing(NodeIds.parse(call.text(1)), successor));
+        long memberId = NodeIds.parse(call.text(1));
+        change(call, transition -> transition.withDeparture(memberId, successor));
     }
 
     private static UnaryOperator<Transition> departure(Call call, int optionAt, long memberId) {
@@ -92,11 +93,7 @@ public record MemberCommands(Services services) {
         if (call.count() != optionAt) {
             throw CommandException.SYNTAX;
         }
-        return departing(memberId, 0);
-    }
-
-    private static UnaryOperator<Transition> departing(long memberId, long successor) {
-        return transition -> transition.withDeparture(memberId, successor);
+        return transition -> transition.withDeparture(memberId, 0);
     }
 
     private void change(Call call, UnaryOperator<Transition> change) {
@@ -109,9 +106,9 @@ public record MemberCommands(Services services) {
             if (changed.members().stream().allMatch(member -> next.isLeaving(member.id()))) {
                 throw new IllegalArgumentException("nobody would be left");
             }
-            next.departures().stream().filter(departure -> next.isLeaving(departure.successor())).findAny().ifPresent(departure -> {
+            if (next.departures().stream().anyMatch(departure -> next.isLeaving(departure.successor()))) {
                 throw new IllegalArgumentException("the successor is to go itself");
-            });
+            }
             return changed;
         });
     }

@@ -44,8 +44,7 @@ final class SlotStatsCommand {
         services.configuration()
                 .whenChanged(
                         Settings.CLUSTER_SLOT_STATS_ENABLED,
-                        now -> traffic.sumBySlot(
-                                now.text(Settings.CLUSTER_SLOT_STATS_ENABLED).equals("yes")));
+                        now -> traffic.sumBySlot(now.isYes(Settings.CLUSTER_SLOT_STATS_ENABLED)));
         cluster.subcommand("slot-stats", -4, call -> new SlotStatsCommand(call, services).run())
                 .flags(LOADING, STALE, WORKER, CommandFlag.USES_DATABASE)
                 .docs(
