@@ -64,6 +64,7 @@ public final class Health {
     }
 
     private final Services services;
+    private final @Nullable ClusterView cluster;
     private @Nullable OtherMembers others;
     private Stage stage = Stage.OPENING;
     private boolean isStarting = true;
@@ -75,6 +76,7 @@ public final class Health {
 
     public Health(Services services) {
         this.services = services;
+        cluster = services.data().cluster();
     }
 
     /** Before the node starts. */
@@ -113,7 +115,6 @@ public final class Health {
 
     /** The node has taken up its place. One that owns partitions by now is no newcomer. */
     public synchronized void started() {
-        ClusterView cluster = services.data().cluster();
         if (stage == Stage.OPENING) {
             boolean isNew = cluster != null && !(cluster.node().isMember() && owns(cluster.node()));
             stage = isNew ? Stage.FILLING : Stage.LINKING;
@@ -138,7 +139,6 @@ public final class Health {
     /** For the clients of one keyspace: that of the keys with this prefix. */
     public synchronized Condition conditionFor(byte[] prefix) {
         Condition ofAll = condition();
-        ClusterView cluster = services.data().cluster();
         if (ofAll == Condition.READY && cluster != null) {
             ServedKeyspaces now = served(cluster);
             return now.readsSomeOf(now.keyspaceOf(prefix)) ? Condition.READY : Condition.CUT_OFF;
@@ -155,7 +155,6 @@ public final class Health {
 
     /** Overlooks a cut if the node serves enough. A handicap still counts. */
     private Condition despiteCut(Condition ofAll, Predicate<ServedKeyspaces> isEnough) {
-        ClusterView cluster = services.data().cluster();
         if (cluster == null
                 || !(ofAll == Condition.CUT_OFF || (ofAll == Condition.STARTING && startsInCut(cluster)))
                 || !isEnough.test(served(cluster))) {
@@ -177,7 +176,6 @@ public final class Health {
     /** The condition for all keyspaces. A rolling restart waits for it. */
     public synchronized Condition condition() {
         Condition own = ownCondition();
-        ClusterView cluster = services.data().cluster();
         if (own == Condition.READY || !own.serves()) {
             return own;
         }
@@ -202,7 +200,6 @@ public final class Health {
     }
 
     private Condition look() {
-        ClusterView cluster = services.data().cluster();
         if (cluster != null && !cluster.node().isMember()) {
             return Condition.NO_MEMBER;
         }

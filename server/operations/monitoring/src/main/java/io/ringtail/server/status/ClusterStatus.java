@@ -29,7 +29,6 @@ import io.ringtail.server.command.service.NodeIds;
 import io.ringtail.server.command.service.Quotas;
 import io.ringtail.server.command.service.Services;
 import io.ringtail.server.session.Topic;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,10 +68,7 @@ public final class ClusterStatus {
         this.topology = ring.topology();
         this.reports = reports;
         quotas = uses.stream()
-                .map(use -> new Status.Quota(
-                        Shown.name(use.prefix().getBytes(StandardCharsets.UTF_8), false),
-                        use.bytes(),
-                        use.quotaBytes()))
+                .map(use -> new Status.Quota(Shown.prefix(use.prefix()), use.bytes(), use.quotaBytes()))
                 .toList();
         // A node that is cut off suspects the others, and no second node agrees that they are down.
         LongPredicate isSilent = id -> liveness.isDown(id) || liveness.isSuspected(id);
@@ -166,15 +162,11 @@ public final class ClusterStatus {
                 SlowKinds.costliest(
                         byAddress(NodeReport::slowKinds).values().stream().flatMap(List::stream)),
                 PrefixCounts.estimate(
-                        reports.values().stream()
-                                .flatMap(report -> Stream.ofNullable(report.sample()))
-                                .toList(),
+                        present(NodeReport::sample),
                         prefix -> readable.hasAllWith(prefix.database(), Topic.bytes(prefix.name()))),
                 caches,
                 quotas,
-                IndexSummary.ofCluster(reports.values().stream()
-                        .flatMap(report -> Stream.ofNullable(report.search()))
-                        .toList()),
+                IndexSummary.ofCluster(present(NodeReport::search)),
                 losses);
     }
 
@@ -209,6 +201,10 @@ public final class ClusterStatus {
 
     private <T> Stream<T> all(Function<NodeReport, List<T>> part) {
         return reports.values().stream().flatMap(report -> part.apply(report).stream());
+    }
+
+    private <T> List<T> present(Function<NodeReport, @Nullable T> part) {
+        return reports.values().stream().flatMap(report -> Stream.ofNullable(part.apply(report))).toList();
     }
 
     private long commandsPerSecond() {
@@ -251,7 +247,7 @@ public final class ClusterStatus {
         return topology.keyspaces().stream()
                 .filter(keyspace -> keyspace.eviction().isOn())
                 .map(cache -> new Status.Cache(
-                        Shown.name(cache.prefix().getBytes(StandardCharsets.UTF_8), false),
+                        Shown.prefix(cache.prefix()),
                         cache.eviction().policy().text(),
                         reports.values().stream()
                                 .mapToLong(of -> of.cacheBytes().getOrDefault(cache.prefix(), 0L)).sum(),

@@ -2,7 +2,6 @@ package io.ringtail.server.status;
 
 import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.topology.Topology;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,9 +48,7 @@ final class Outages {
     }
 
     private static String keyspace(String prefix) {
-        return prefix.isEmpty()
-                ? " of the default keyspace"
-                : " with the prefix " + Shown.name(prefix.getBytes(StandardCharsets.UTF_8), false);
+        return prefix.isEmpty() ? " of the default keyspace" : " with the prefix " + Shown.prefix(prefix);
     }
 
     private static String text(Availability.Gap gap, String keyspace, int partitions) {

@@ -2,7 +2,6 @@ package io.ringtail.server.status;
 
 import io.ringtail.cluster.leader.Availability;
 import io.ringtail.cluster.topology.Topology;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +25,7 @@ record Shares(List<Status.Share> keyspaces) {
                             .filter(gap -> gap.prefix().equals(keyspace.prefix()))
                             .toList();
                     return new Status.Share(
-                            keyspace.prefix().isEmpty()
-                                    ? ""
-                                    : Shown.name(keyspace.prefix().getBytes(StandardCharsets.UTF_8), false),
+                            keyspace.prefix().isEmpty() ? "" : Shown.prefix(keyspace.prefix()),
                             percentWithout(own, Availability.Lack::stopsReads, topology.partitions()),
                             percentWithout(own, Availability.Lack::stopsWrites, topology.partitions()));
                 })

@@ -101,8 +101,8 @@ public final class Shown {
         return minutes < 90 ? minutes + " min" : minutes / 60 + " h " + minutes % 60 + " min";
     }
 
-    static String prefix(Keyspace keyspace) {
-        return name(keyspace.prefix().getBytes(StandardCharsets.UTF_8), false);
+    static String prefix(String prefix) {
+        return name(prefix.getBytes(StandardCharsets.UTF_8), false);
     }
 
     /** Names some of a topology's keyspaces in a sentence. */
@@ -112,7 +112,8 @@ public final class Shown {
         }
         return some.stream()
                         .limit(Status.LISTED)
-                        .map(each -> each.prefix().isEmpty() ? "the default keyspace" : "'" + prefix(each) + "'")
+                        .map(Keyspace::prefix)
+                        .map(each -> each.isEmpty() ? "the default keyspace" : "'" + prefix(each) + "'")
                         .collect(Collectors.joining(", "))
                 + (some.size() > Status.LISTED ? " and " + (some.size() - Status.LISTED) + " more" : "");
     }

@@ -191,7 +191,9 @@ final class Survival {
                 members.cardinality(),
                 (int) members.stream().filter(member -> !down.get(member)).count(),
                 worst.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                fates.lastEntry().getValue().stream().map(Shown::prefix).toList(),
+                fates.lastEntry().getValue().stream()
+                        .map(each -> Shown.prefix(each.prefix()))
+                        .toList(),
                 keepsMajority,
                 text + (worst == Fate.GOES_ON && !keepsMajority ? ", but without a majority of the nodes" : ""));
     }

@@ -6,16 +6,14 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final int statusCode;
-    private final String reason;
+    private final transient Response response;
 
     RefusedException(HttpResponseStatus status, String reason) {
         super(reason, null, false, false);
-        statusCode = status.code();
-        this.reason = reason;
+        response = Response.error(status, reason);
     }
 
     Response response() {
-        return Response.error(HttpResponseStatus.valueOf(statusCode), reason);
+        return response;
     }
 }
