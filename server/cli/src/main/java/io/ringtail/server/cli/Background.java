@@ -4,7 +4,6 @@ import io.ringtail.server.config.ConfigurationException;
 import io.ringtail.server.config.FileFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +57,7 @@ final class Background {
                 in.write(handover.getBytes(StandardCharsets.US_ASCII));
             }
             boolean serves = false;
-            try (BufferedReader said = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+            try (BufferedReader said = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = said.readLine(); line != null; line = said.readLine()) {
                     out.println(line);
                     serves |= line.startsWith(READY) || line.startsWith(WAITING);

@@ -69,22 +69,21 @@ public final class Main {
         // What is written here is read by programs: names of files, replies, logs. Some languages have digits,
         // separators and capital letters of their own.
         Locale.setDefault(Locale.ROOT);
+        if (arguments.length > 0 && arguments[0].equals("server")) {
+            // Without picocli: its classes take longer to load than all that a server needs, because the JVM cannot
+            // keep them in its cache.
+            return serve(dataSources, List.of(arguments).subList(1, arguments.length));
+        }
+        return PicocliCommands.run(others, arguments);
+    }
+
+    private static int serve(DataSources dataSources, List<String> words) {
         DataSources checked = configuration -> {
             DataDirectory.check(configuration.text(Settings.DATA_DIR));
             return dataSources.open(configuration);
         };
-        ServerCommand server = new ServerCommand(checked, System.out, System.err);
-        if (arguments.length > 0 && arguments[0].equals("server")) {
-            // Without picocli: its classes take longer to load than all that a server needs, because the JVM cannot
-            // keep them in its cache.
-            return serve(server, List.of(arguments).subList(1, arguments.length));
-        }
-        return PicocliCommands.run(server, others, arguments);
-    }
-
-    private static int serve(ServerCommand server, List<String> words) {
         try {
-            return server.run(words);
+            return new ServerCommand(checked, System.out, System.err).run(words);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CommandLine.ExitCode.SOFTWARE;

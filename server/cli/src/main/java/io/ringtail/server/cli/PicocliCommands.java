@@ -16,11 +16,10 @@ final class PicocliCommands {
     /**
      * Runs one command line and returns the exit code.
      *
-     * @param server for its help only
      * @param others further commands by name: objects with picocli's annotations
      */
-    static int run(ServerCommand server, Map<String, Object> others, String... arguments) {
-        CommandLine line = line(server, others);
+    static int run(Map<String, Object> others, String... arguments) {
+        CommandLine line = line(others);
         if (arguments.length == 0) {
             line.usage(System.out);
             return 0;
@@ -36,7 +35,7 @@ final class PicocliCommands {
         }
     }
 
-    private static CommandLine line(ServerCommand server, Map<String, Object> others) {
+    private static CommandLine line(Map<String, Object> others) {
         CommandSpec root = CommandSpec.create()
                 .name("ringtail")
                 .mixinStandardHelpOptions(true)
@@ -45,7 +44,7 @@ final class PicocliCommands {
                         .description("Ringtail, a durable key-value store that Redis clients can use.")
                         .footer("", "'ringtail COMMAND --help' explains a command.")
                         .width(100));
-        root.addSubcommand("server", server.spec());
+        root.addSubcommand("server", ServerCommand.spec());
         CommandLine line = new CommandLine(root);
         line.addSubcommand("cluster", new LocalClusterCommands.All());
         line.addSubcommand("status", new StatusTool());

@@ -59,7 +59,7 @@ final class ServerCommand {
     }
 
     /** For the help; {@link #run} reads the words by itself, as Redis does. */
-    CommandSpec spec() {
+    static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("server").mixinStandardHelpOptions(true);
         spec.usageMessage(new UsageMessageSpec()
                 .description("Serves Redis clients until it is stopped by Ctrl-C, SIGTERM or SHUTDOWN.")
@@ -186,7 +186,7 @@ final class ServerCommand {
         Supervisor.ready(configuration.text(Settings.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
         long memoryLimitBytes = configuration.number(Settings.MEMORY_LIMIT);
         try (Chore _ = HeapCeiling.start(memoryLimitBytes, () -> server.services().sessions().count())) {
-            awaitReadyAndStop(server, data.cluster(), configuration);
+            awaitReadyAndStop(server, data.cluster());
         }
         out.println("Stopping.");
         int code = close(server);
@@ -201,7 +201,7 @@ final class ServerCommand {
     }
 
     /** Says when the server can serve every command, and returns when it is to stop. */
-    private void awaitReadyAndStop(Server server, @Nullable ClusterView cluster, Configuration configuration) throws InterruptedException {
+    private void awaitReadyAndStop(Server server, @Nullable ClusterView cluster) throws InterruptedException {
         Readiness readiness = cluster == null ? null : new Readiness(cluster);
         ReadyWatch watch = new ReadyWatch(() -> readiness == null ? null : readiness.awaited(), System::nanoTime, this::say);
         if (watch.await(server::awaitStop)) {

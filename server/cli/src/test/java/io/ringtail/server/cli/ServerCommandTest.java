@@ -110,12 +110,7 @@ class ServerCommandTest {
     @Test
     void helpNamesEverySetting() {
         StringWriter help = new StringWriter();
-        PrintStream nowhere = new PrintStream(err, true, StandardCharsets.UTF_8);
-        new CommandLine(new ServerCommand(configuration -> {
-                            throw new IOException("not opened");
-                        }, nowhere, nowhere)
-                        .spec())
-                .usage(new PrintWriter(help));
+        new CommandLine(ServerCommand.spec()).usage(new PrintWriter(help));
         for (Setting setting : Settings.settable()) {
             assertThat(help.toString()).contains("--" + setting.name() + "=");
         }
