@@ -1,7 +1,6 @@
 package io.ringtail.embed;
 
 import io.ringtail.server.config.Configuration;
-import io.ringtail.server.config.ConfigurationException;
 import io.ringtail.server.config.FileFailure;
 import io.ringtail.server.config.Setting;
 import io.ringtail.server.config.Settings;
@@ -133,7 +132,7 @@ public final class RingtailBuilder {
             return new RingtailCluster(nodes);
         } catch (RuntimeException e) {
             try {
-                RingtailCluster.closeAll(nodes);
+                new RingtailCluster(nodes).close();
             } catch (RingtailException another) {
                 e.addSuppressed(another);
             }

@@ -53,14 +53,9 @@ public final class RingtailCluster implements AutoCloseable {
         throw new RingtailException("no node can clear the cluster", failure);
     }
 
-    /** Closes all nodes. Again without effect. */
+    /** Closes each node, whatever becomes of the others. Again without effect. */
     @Override
     public void close() {
-        closeAll(nodes);
-    }
-
-    /** Closes each, whatever becomes of the others. */
-    static void closeAll(List<Ringtail> nodes) {
         List<RingtailException> failures = new ArrayList<>();
         for (Ringtail node : nodes) {
             try {

@@ -97,7 +97,7 @@ class StoredDataTest {
             await("hints").atMost(PATIENCE).untilAsserted(() -> assertThat(StoredData.describe(missing)).isEqualTo(expected));
             assertThat(StoredData.describe(first)).isEqualTo(expected);
         } finally {
-            RingtailCluster.closeAll(nodes);
+            new RingtailCluster(nodes).close();
         }
     }
 
