@@ -58,12 +58,9 @@ public final class LocalCluster implements AutoCloseable {
      * One for as long as this process runs: Ctrl-C reaches the nodes as well. Linux gives each session the same share
      * of the processors, whatever its threads want (sched(7), autogroups); these nodes are in one with this process, so
      * that a thread that gives way does so to all of them, as it would to its own where each node has a machine.
+     *
+     * @param jvmOptions further options for the nodes' JVMs
      */
-    public static LocalCluster ofThisProcess(Path directory, PrintStream out) throws IOException {
-        return ofThisProcess(directory, out, List.of());
-    }
-
-    /** The same, with further options for the nodes' JVMs. */
     public static LocalCluster ofThisProcess(Path directory, PrintStream out, List<String> jvmOptions)
             throws IOException {
         return new LocalCluster(directory, out, ServerJvm.likeThisOne(false, jvmOptions));
@@ -325,8 +322,7 @@ public final class LocalCluster implements AutoCloseable {
      */
     public void remove(int number, boolean forced, long timeoutSeconds) throws IOException {
         LocalNode node = node(number);
-        ClusterPlan plan = plan();
-        List<LocalNode> others = nodes(plan).stream().filter(other -> other.number() != number).toList();
+        List<LocalNode> others = nodesBut(List.of(number));
         LocalNode asked = Leave.askable(others);
         if (!forced) {
             Leave.throwIfTooFewWouldBeLeft(asked, others.size());
@@ -357,9 +353,7 @@ public final class LocalCluster implements AutoCloseable {
         int successor = add();
         String successorId = NodeReport.idOf(node(successor));
         // Not the newcomer: it may not have heard yet of a node that is dead.
-        LocalNode asked = Leave.askable(nodes(plan()).stream()
-                .filter(other -> other.number() != number && other.number() != successor)
-                .toList());
+        LocalNode asked = Leave.askable(nodesBut(List.of(number, successor)));
         Leave leave = new Leave(old, asked);
         tellToReplace(asked, old, successorId);
         out.println("node " + successor + " takes over from node " + number + " ...");
