@@ -63,6 +63,10 @@ final class KeyFlow {
         return uses;
     }
 
+    List<Use> writes() {
+        return uses.stream().filter(use -> use.role != Role.READS).toList();
+    }
+
     boolean mayGiveExpiry() {
         return !WITHOUT_EXPIRY.contains(command)
                 && !command.startsWith("JSON.")

@@ -108,16 +108,16 @@ final class LeftOutKeys {
 
     private List<KeyName> spoil(KeyFlow flow, KeyName cause) {
         List<KeyName> stale = new ArrayList<>();
-        for (Use use : flow.uses()) {
+        for (Use use : flow.writes()) {
             boolean isPresent = !losses.containsKey(use.name());
             if (use.role() == Role.DELETES) {
                 losses.remove(use.name());
-            } else if (use.role() != Role.READS && isPresent) {
+            } else if (isPresent) {
                 add(use.name(), flow.command() + " has used " + cause + ", which is left out");
-            } else if (use.role() != Role.READS && flow.mayGiveExpiry()) {
+            } else if (flow.mayGiveExpiry()) {
                 loseExpiry(use.name());
             }
-            if (use.role() != Role.READS && isPresent) {
+            if (isPresent) {
                 stale.add(use.name());
             }
         }
@@ -130,8 +130,7 @@ final class LeftOutKeys {
      */
     void refuse(long database, List<byte[]> words, String reason) {
         KeyFlow flow = new KeyFlow(database, words);
-        List<Use> written =
-                flow.uses().stream().filter(use -> use.role() != Role.READS).toList();
+        List<Use> written = flow.writes();
         if (written.isEmpty()) {
             progress.leaveOut(Words.subject(words), database, reason);
         }
