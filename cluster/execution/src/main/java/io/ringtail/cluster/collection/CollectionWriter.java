@@ -1,5 +1,6 @@
 package io.ringtail.cluster.collection;
 
+import io.ringtail.cluster.view.CausalWrites;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Context;

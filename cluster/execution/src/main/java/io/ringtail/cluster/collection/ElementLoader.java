@@ -1,6 +1,7 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.view.BulkWrites;
+import io.ringtail.cluster.view.CausalWrites;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.CollectionType;

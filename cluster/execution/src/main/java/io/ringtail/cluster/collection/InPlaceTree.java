@@ -1,6 +1,7 @@
 package io.ringtail.cluster.collection;
 
 import io.ringtail.cluster.clock.HybridLogicalClock;
+import io.ringtail.cluster.view.CausalWrites;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;

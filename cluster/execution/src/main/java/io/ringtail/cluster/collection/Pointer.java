@@ -1,5 +1,6 @@
 package io.ringtail.cluster.collection;
 
+import io.ringtail.cluster.view.CausalWrites;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.DeferredChange;
 import io.ringtail.cluster.view.Overlay;

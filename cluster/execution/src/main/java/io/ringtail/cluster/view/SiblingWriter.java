@@ -121,21 +121,12 @@ public final class SiblingWriter {
         }
     }
 
-    /** A new event is later than all that it may have seen. */
     private long tick(long nowMillis, Record over, @Nullable Context seen) {
         long latest = over.maxHlc();
         if (seen != null && Long.compareUnsigned(seen.maxHlc(), latest) > 0) {
             latest = seen.maxHlc();
         }
-        if (clock.isTooFarAhead(latest, nowMillis)) {
-            throw new QuorumException(
-                    "ERR the key was written by a clock that was far ahead, and cannot be written before that time has"
-                            + " come");
-        }
-        if (Long.compareUnsigned(latest, clock.nowHlc()) > 0) {
-            clock.observe(latest);
-        }
-        return clock.tick(nowMillis);
+        return CausalWrites.tick(clock, nowMillis, latest);
     }
 
     private Record checked(Record made) {

@@ -1,8 +1,7 @@
-package io.ringtail.cluster.collection;
+package io.ringtail.cluster.view;
 
 import io.ringtail.cluster.quorum.QuorumException;
 import io.ringtail.cluster.replica.NodeClock;
-import io.ringtail.cluster.view.Overlay;
 import io.ringtail.engine.record.Context;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -12,14 +11,14 @@ import io.ringtail.engine.record.ValuePart;
  * The steps with which a write of a causal record begins: it reads what it supersedes, and takes a later version.
  * Stateless.
  */
-final class CausalWrites {
+public final class CausalWrites {
     private CausalWrites() {}
 
     /**
      * Sets {@code seen} to the context of what the command reads at a key. {@code state} also gets all that this node
      * holds.
      */
-    static void read(Overlay overlay, Key key, Context seen, Record state) {
+    public static void read(Overlay overlay, Key key, Context seen, Record state) {
         overlay.read(key, state, ValuePart.ALL);
         seen.of(state);
         Record held = overlay.commit().heldBeside(key);
@@ -29,14 +28,14 @@ final class CausalWrites {
     }
 
     /** Follows the read of a record that the write may bring to life. */
-    static void maybeBury(Overlay overlay, Key key, Context seen, Record state) {
+    public static void maybeBury(Overlay overlay, Key key, Context seen, Record state) {
         if (overlay.commit().maybeBury(key, state)) {
             seen.of(state);
         }
     }
 
     /** A new event is later than all that it may have seen. */
-    static long tick(NodeClock clock, long nowMillis, long latest) {
+    public static long tick(NodeClock clock, long nowMillis, long latest) {
         // The wall clock is read only if the turn's time, which may be a little old, leaves a doubt.
         if (clock.isTooFarAhead(latest, nowMillis) && clock.isTooFarAhead(latest)) {
             throw new QuorumException(
