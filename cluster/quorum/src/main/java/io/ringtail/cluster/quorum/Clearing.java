@@ -220,10 +220,11 @@ final class Clearing {
         @Override
         public void replied(long memberId, MessageType type, MessageReader body) {
             boolean done = ReplyStatus.of(body.readByte()) == ReplyStatus.DONE;
+            // A reply that is cut off counts as a failure, so all of it is read before it counts.
+            long known = done ? body.readLong() : 0;
             unanswered--;
             if (done) {
                 acceptedBy(memberId);
-                long known = body.readLong();
                 if (Long.compareUnsigned(known, latest) > 0 && !node.clock().isTooFarAhead(known)) {
                     latest = known;
                 }

@@ -240,7 +240,8 @@ final class Walks {
                     node.data().page(request, out);
                     byte[] page = out.toByteArray();
                     node.loop().execute(() -> success.accept(page));
-                } catch (UncheckedIOException e) {
+                } catch (UncheckedIOException | OutOfMemoryError e) {
+                    // No timeout ends the wait for this node's own page.
                     node.loop().execute(() -> failure.accept("this node cannot read its data"));
                 }
             });

@@ -230,8 +230,10 @@ public final class Cleanup {
             boolean failed = false;
             try {
                 more = dropSome(of.epoch, forMoves, ranges);
-            } catch (IOException e) {
-                listener.backgroundFailure("dropping what other nodes keep", e);
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                // Moves wait for this work, so it has to be tried again after any failure.
+                IOException cause = e instanceof IOException ofDisk ? ofDisk : new IOException(e);
+                listener.backgroundFailure("dropping what other nodes keep", cause);
                 failed = true;
             }
             boolean again = more;

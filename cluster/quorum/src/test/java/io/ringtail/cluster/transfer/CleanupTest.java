@@ -38,6 +38,7 @@ class CleanupTest {
     private final List<TokenRanges> dropped = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private long droppingMillis;
+    private boolean lacksHeap;
     private Store store;
     private HintStore hints;
     private Cleanup cleanup;
@@ -59,6 +60,9 @@ class CleanupTest {
     }
 
     private void dropped(TokenRanges ranges) {
+        if (lacksHeap) {
+            throw new OutOfMemoryError("Java heap space");
+        }
         dropped.add(ranges);
         loop.spend(droppingMillis);
     }
@@ -129,6 +133,18 @@ class CleanupTest {
         loop.pass(12_000);
         assertThat(cleanup.cleanEpoch()).isEqualTo(5);
         assertThat(dropped).allSatisfy(ranges -> assertThat(store.holdsAny(ranges)).isFalse());
+    }
+
+    @Test
+    void aDroppingThatRanOutOfHeapIsTriedAgain() {
+        lacksHeap = true;
+        cleanup.ringChanged(Ring.of(joined()));
+        loop.pass(5_000);
+        assertThat(failures).containsExactly("dropping what other nodes keep");
+
+        lacksHeap = false;
+        loop.pass(12_000);
+        assertThat(cleanup.cleanEpoch()).isEqualTo(5);
     }
 
     @Test

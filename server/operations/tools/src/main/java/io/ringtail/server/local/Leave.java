@@ -2,6 +2,7 @@ package io.ringtail.server.local;
 
 import io.ringtail.protocol.client.BlockingClient;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -31,11 +32,20 @@ record Leave(LocalNode node, LocalNode asked, String id) {
     /** @param left how many nodes there will be */
     static void throwIfTooFewWouldBeLeft(LocalNode asked, int left) throws IOException {
         try (BlockingClient client = asked.connect()) {
-            int most = Answer.all(client.call("RT.KEYSPACE"), "replication-factor").stream().mapToInt(Integer::parseInt).max().orElse(1);
+            List<String> factors = Answer.all(client.call("RT.KEYSPACE"), "replication-factor");
+            int most = factors.stream().mapToInt(Leave::replicasOf).max().orElse(1);
             if (left < most) {
                 throw new IOException(left + " nodes would be left, fewer than the " + most + " replicas that keys have; --force removes it all the same");
             }
         }
+    }
+
+    /** The replicas that keys will have by a factor such as {@code 3}, {@code a:3,b:2} or {@code 3->a:3,b:2}. */
+    static int replicasOf(String factor) {
+        int change = factor.lastIndexOf("->");
+        return Arrays.stream(factor.substring(change < 0 ? 0 : change + 2).split(",", -1))
+                .mapToInt(share -> Integer.parseInt(share.substring(share.lastIndexOf(':') + 1)))
+                .sum();
     }
 
     void begin() throws IOException {
