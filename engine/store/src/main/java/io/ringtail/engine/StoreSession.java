@@ -52,7 +52,7 @@ public final class StoreSession implements AutoCloseable {
 
     /** A batch of keys is prefetched from the tables if those before it have looked into so many tables. */
     private static final int TABLE_LOOKUPS_MIN = 2;
-    /** Each flush writes a copied value again. For a larger one that costs more than the lookups that it saves. */
+    /** Each flush writes a copied value again, so only small values are copied. */
     private static final int COMPLETED_BYTES_MAX = 1 << 10;
 
     private final Memtables memtables;

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive entries of a {@link PagedTree} as a reader sees them: a stretch of one leaf, or one of the changes that
- * wait above it. The tree keeps the last window, so that a walk, or the head of a queue, descends once for each leaf.
- * Until the tree changes, it descends only from the lowest page that is above both leaves. Confined to the tree's
- * thread.
+ * wait above it. The tree keeps the last window, so that a walk descends once for each leaf. So does the head of a
+ * queue, unless its entries still wait above the leaf. Until the tree changes, it descends only from the lowest page
+ * that is above both leaves. Confined to the tree's thread.
  */
 final class Window {
     /** An inner page with the changes above it laid over its own. It covers the ranks {@code [firstRank, endRank)}. */
