@@ -84,6 +84,8 @@ final class CachedTree extends DeferredChange {
     /** Whether the tree was opened from the header, or saved to it. */
     private boolean isOfHeader;
 
+    private @Nullable ByteBuffer soleRoot;
+
     /** The header whose roots the tree is the merge of, for a reader. Merging may take long. */
     private byte @Nullable [] mergedHeader;
 
@@ -121,6 +123,12 @@ final class CachedTree extends DeferredChange {
 
     VoidChanges voids() {
         return pages;
+    }
+
+    /** The root that {@link #find} has found, with its chain. Null if the header has several. */
+    @Nullable
+    ByteBuffer soleRoot() {
+        return soleRoot;
     }
 
     Record header() {
@@ -180,6 +188,7 @@ final class CachedTree extends DeferredChange {
         pages.begin();
         hlc = changes ? beginChange() : -1;
         abandoned = List.of();
+        soleRoot = null;
         if (!replaces && isPointer()) {
             isThere = false;
             return OpenCollection.Found.NOTHING;
@@ -189,6 +198,10 @@ final class CachedTree extends DeferredChange {
         }
         isThere = isLive && header.collectionType() == type && !replaces;
         if (isThere) {
+            roots.of(header, data.nowMillis());
+            soleRoot = header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)
+                    ? ByteBuffer.wrap(roots.valueArray(), roots.valueOffset(), roots.valueSize())
+                    : null;
             return OpenCollection.Found.COLLECTION;
         }
         mergedHeader = null;
@@ -212,10 +225,7 @@ final class CachedTree extends DeferredChange {
     }
 
     private void openRoots(boolean changes) {
-        roots.of(header, data.nowMillis());
-        ByteBuffer sole = header.causal().elementCount() == 1 && roots.find(NO_NAME, 0, 0)
-                ? ByteBuffer.wrap(roots.valueArray(), roots.valueOffset(), roots.valueSize())
-                : null;
+        ByteBuffer sole = soleRoot;
         if (sole != null && (!Chain.isIn(sole) || ChainReader.chainOf(sole).isFinished())) {
             ByteBuffer root = Chain.innerRoot(sole);
             tree.open(root.array(), root.position(), root.remaining());

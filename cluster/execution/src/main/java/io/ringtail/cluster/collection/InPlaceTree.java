@@ -5,6 +5,7 @@ import io.ringtail.cluster.view.CausalWrites;
 import io.ringtail.cluster.view.CriticalSection;
 import io.ringtail.cluster.view.DataView;
 import io.ringtail.cluster.view.Overlay;
+import io.ringtail.engine.record.Chain;
 import io.ringtail.engine.record.CollectionType;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
@@ -16,6 +17,7 @@ import io.ringtail.engine.resident.TreeHandle;
 import io.ringtail.engine.tree.PageId;
 import io.ringtail.engine.tree.PageReader;
 import io.ringtail.engine.tree.ResidentCursor;
+import io.ringtail.engine.tree.RootHead;
 import io.ringtail.engine.tree.Tree;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,7 @@ final class InPlaceTree implements PageReader, ResidentCursor.Meter {
     private final CriticalSection section;
     private final ResidentSession residents;
     private final CollectionType type;
+    private final int chainedHeightMin;
     private final Key key = new Key();
     private final Record staged = new Record();
     private final TreePages pages;
@@ -60,6 +63,7 @@ final class InPlaceTree implements PageReader, ResidentCursor.Meter {
         this.section = overlay.section();
         this.residents = overlay.residents();
         this.type = type;
+        this.chainedHeightMin = elements.node.store.residents().chainLimits().heightMin();
         this.pages = new TreePages(elements, key, type);
         this.handle = new TreeHandle(residents, this, this);
         this.header = new ChainedHeader(type);
@@ -125,20 +129,30 @@ final class InPlaceTree implements PageReader, ResidentCursor.Meter {
     /** Opens the tree whose header a command has just found. Returns null if the command has to use the pages. */
     @Nullable
     Tree open(CachedTree found, boolean changes) {
-        if (!overlay.mayUseResidents()
+        if (!(found.soleRoot() instanceof ByteBuffer root && pays(root, changes))
+                || !overlay.mayUseResidents()
                 || (changes && !overlay.commit().isAtomic())
-                || !header.read(found.header(), data.nowMillis())) {
+                || !header.read(found.header(), data.nowMillis())
+                || header.head().hasVoid(found.voids())) {
             return null;
         }
-        boolean isHeld = overlay.isAlone() ? admitLogged(found, changes) : chain.open(found, changes, handle);
+        boolean isHeld = overlay.isAlone() ? admitLogged(found) : chain.open(found, changes, handle);
         return isHeld ? use(found.key(), changes ? found.hlc() : 0) : null;
     }
 
+    /** Most trees are too small for a resident, so this looks at few bytes of the root. */
+    private boolean pays(ByteBuffer value, boolean changes) {
+        ByteBuffer root = Chain.isIn(value) ? Chain.innerRoot(value) : value;
+        int height = RootHead.heightOf(root);
+        return overlay.isAlone()
+                ? height > 0 || (changes && RootHead.hasEntries(root, COUNT_MIN))
+                : height >= chainedHeightMin
+                        || (Chain.isIn(value) && !ChainReader.chainOf(value).isEmpty());
+    }
+
     /** A chain that a single node has restored from a cluster becomes pages with the tree's first change. */
-    private boolean admitLogged(CachedTree found, boolean changes) {
-        return (header.head().height() > 0 || (changes && header.head().hasEntries(COUNT_MIN)))
-                && header.chain().isFinished()
-                && !header.head().hasVoid(found.voids())
+    private boolean admitLogged(CachedTree found) {
+        return header.chain().isFinished()
                 && !overlay.changes().touch(found.key())
                 && handle.admit(found.key(), found.header());
     }

@@ -71,7 +71,7 @@ final class RecordedChain {
 
     /** The same for the tree whose header has just been read. Returns false if the command has to use the pages. */
     boolean open(CachedTree found, boolean changes, TreeHandle holder) {
-        if (!suits(found, changes)) {
+        if ((changes && limits.isOverdue(header.chain())) || rules.needsPages() || !rules.takesChain(found.key())) {
             return false;
         }
         key.setEncoded(found.key().bytes(), 0, found.key().size());
@@ -85,15 +85,6 @@ final class RecordedChain {
         holder.hold(handle.kept(), found.endMillis());
         isResumed = false;
         return true;
-    }
-
-    private boolean suits(CachedTree found, boolean changes) {
-        Chain chain = header.chain();
-        return (!chain.isEmpty() || header.head().height() >= limits.heightMin())
-                && !(changes && limits.isOverdue(chain))
-                && !rules.needsPages()
-                && rules.takesChain(found.key())
-                && !header.head().hasVoid(found.voids());
     }
 
     // ---- catching up

@@ -49,12 +49,23 @@ final class PageFormat {
         out.addInt(low.length).add(low);
     }
 
-    /** How many numbers the summary of a root has. 0 if the bytes are no root. */
-    static int summarySize(ByteBuffer root) {
+    private static long summaryOffset(ByteBuffer root) {
         int writersOffset = root.position() + 1;
         long offset = writersOffset + Integer.BYTES;
-        offset += offset <= root.limit() ? (long) WRITER_SIZE * Math.max(0, root.getInt(writersOffset)) : 0;
+        return offset + (offset <= root.limit() ? (long) WRITER_SIZE * Math.max(0, root.getInt(writersOffset)) : 0);
+    }
+
+    /** How many numbers the summary of a root has. 0 if the bytes are no root. */
+    static int summarySize(ByteBuffer root) {
+        long offset = summaryOffset(root);
         return offset < root.limit() ? root.get((int) offset) & 0xFF : 0;
+    }
+
+    /** Where the page of a root begins. */
+    static int pageOffset(ByteBuffer root) {
+        long offset = summaryOffset(root) + 1 + Long.BYTES * summarySize(root);
+        check(offset + 2 <= root.limit(), "it is cut off");
+        return (int) offset;
     }
 
     /** Reads a root into the given parts, and returns its page. */

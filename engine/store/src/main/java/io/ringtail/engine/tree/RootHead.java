@@ -22,19 +22,19 @@ public final class RootHead {
         return this;
     }
 
-    /** 0 if the root has all entries, and 1 if its children are leaves. */
-    public int height() {
-        return page.get(page.position()) & 0xFF;
+    /** 0 if a root has all entries, and 1 if its children are leaves. It decodes nothing. */
+    public static int heightOf(ByteBuffer root) {
+        return root.get(PageFormat.pageOffset(root)) & 0xFF;
     }
 
     /** Whether a root without children has at least so many entries. */
-    public boolean hasEntries(int count) {
-        int at = page.position() + 2;
+    public static boolean hasEntries(ByteBuffer root, int count) {
+        int at = PageFormat.pageOffset(root) + 2;
         for (int left = count; left > 0; left--) {
-            if (at + Entries.HEAD_SIZE > page.limit()) {
+            if (at + Entries.HEAD_SIZE > root.limit()) {
                 return false;
             }
-            at += Entries.size(page.getInt(at));
+            at += Entries.size(root.getInt(at));
         }
         return true;
     }
