@@ -254,7 +254,7 @@ final class CopyCheck {
             }
             node.settlement().keepCleanedFor(verdict.latest());
             return true;
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException | OutOfMemoryError e) {
             node.listener().backgroundFailure("dropping the data of an old copy", new IOException(e));
             return false;
         } finally {

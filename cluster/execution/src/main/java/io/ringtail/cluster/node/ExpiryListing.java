@@ -104,10 +104,11 @@ final class ExpiryListing {
             list.expiriesListed(Math.min(listedMillis, nowMillis));
         }
         currentNanos = nowMillis - listedMillis < LAG_MILLIS ? loop.nanoTime() : currentNanos;
-        if (loop.nanoTime() - currentNanos > LAGGING_NANOS_MAX && loop.offload(() -> giveUp(of, nowMillis))) {
-            return;
+        Runnable tickAgain = () -> loop.schedule(() -> tick(of), TICK_MILLIS);
+        boolean isLagging = loop.nanoTime() - currentNanos > LAGGING_NANOS_MAX;
+        if (!isLagging || !loop.offload(loop.orIfOutOfHeap(() -> giveUp(of, nowMillis), tickAgain))) {
+            tickAgain.run();
         }
-        loop.schedule(() -> tick(of), TICK_MILLIS);
     }
 
     /** Lists the keys that had expired by a time which has been taken back. No write tells readers of their return. */

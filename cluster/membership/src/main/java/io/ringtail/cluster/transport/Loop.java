@@ -54,6 +54,21 @@ public interface Loop extends Executor {
         });
     }
 
+    /**
+     * Wraps a task that is to be offloaded. If the task runs out of heap, {@code givenUp} runs on the loop. Upkeep that
+     * waits for a task without a timeout would otherwise stop for good.
+     */
+    default Runnable orIfOutOfHeap(Runnable blocking, Runnable givenUp) {
+        return () -> {
+            try {
+                blocking.run();
+            } catch (OutOfMemoryError e) {
+                execute(givenUp);
+                throw e;
+            }
+        };
+    }
+
     /** As {@link #offload}, for short work that many clients wait for. It does not queue behind scans and repairs. */
     default boolean offloadUrgent(Runnable blocking) {
         return offload(blocking);

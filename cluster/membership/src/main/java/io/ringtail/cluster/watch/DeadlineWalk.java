@@ -76,8 +76,11 @@ final class DeadlineWalk {
         longestMillis = Math.max(longestMillis, TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - beganNanos));
         if (isStopped || slot == HashSlot.COUNT) {
             openMillis = Long.MAX_VALUE;
-        } else if (!loop.offloadUnhurried(() -> walk(from, throughHlc, slot))) {
-            loop.schedule(() -> offer(from, throughHlc, slot), RETRY_MILLIS);
+            return;
+        }
+        Runnable retry = () -> loop.schedule(() -> offer(from, throughHlc, slot), RETRY_MILLIS);
+        if (!loop.offloadUnhurried(loop.orIfOutOfHeap(() -> walk(from, throughHlc, slot), retry))) {
+            retry.run();
         }
     }
 

@@ -138,7 +138,7 @@ public final class CatchUp {
     private void syncAndEnd(Means means, Ring ring, List<Integer> partitions) {
         Amnesia left = amnesia.without(ring, partitions);
         Loop loop = means.around.loop();
-        boolean isTaken = loop.offload(() -> {
+        Runnable task = () -> {
             try {
                 means.around.here().data().sync();
                 if (left.isNone()) {
@@ -153,8 +153,8 @@ public final class CatchUp {
                 amnesia = means == current ? left : amnesia;
                 look(means);
             });
-        });
-        if (!isTaken) {
+        };
+        if (!loop.offload(loop.orIfOutOfHeap(task, () -> retry(means)))) {
             retry(means);
         }
     }

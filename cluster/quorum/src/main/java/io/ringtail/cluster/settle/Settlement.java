@@ -401,13 +401,17 @@ public final class Settlement implements Books {
 
     /** Keeps numbers on the disk, then goes on; when that fails it does not, and the next time is another try. */
     private void keep(Map<Long, Long> numbers, Runnable kept) {
-        keeping = loop.offload(() -> tryKeep(numbers), isKept -> {
-            keeping = false;
-            if (isKept && !stopped) {
-                kept.run();
-                keepProgress();
-            }
-        });
+        Runnable task = () -> {
+            boolean isKept = tryKeep(numbers);
+            loop.execute(() -> {
+                keeping = false;
+                if (isKept && !stopped) {
+                    kept.run();
+                    keepProgress();
+                }
+            });
+        };
+        keeping = loop.offload(loop.orIfOutOfHeap(task, () -> keeping = false));
     }
 
     private boolean tryKeep(Map<Long, Long> numbers) {

@@ -135,8 +135,7 @@ public final class Cleanup {
         if (ring == null || examining) {
             return;
         }
-        // Where too many tasks wait the next tick is another try.
-        examining = loop.offloadUnhurried(() -> {
+        Runnable task = () -> {
             Duty found = duty(ring);
             loop.execute(() -> {
                 examining = false;
@@ -147,7 +146,9 @@ public final class Cleanup {
                     examine();
                 }
             });
-        });
+        };
+        // Where too many tasks wait the next tick is another try.
+        examining = loop.offloadUnhurried(loop.orIfOutOfHeap(task, () -> examining = false));
     }
 
     private Duty duty(Ring ring) {

@@ -309,14 +309,15 @@ public final class Rebalancer {
      */
     private void aim(Topology topology) {
         if (!aiming) {
-            // Where too many tasks wait the next tick is another try.
-            aiming = loop.offloadUnhurried(() -> {
+            Runnable task = () -> {
                 TransitionGoal found = TransitionGoal.of(topology);
                 loop.execute(() -> {
                     aiming = false;
                     goal = found;
                 });
-            });
+            };
+            // Where too many tasks wait the next tick is another try.
+            aiming = loop.offloadUnhurried(loop.orIfOutOfHeap(task, () -> aiming = false));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ringtail.cluster.hint;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ringtail.cluster.transport.Loop;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -18,6 +20,7 @@ public final class ManualLoop implements Loop {
     private long nanos;
     private long order;
     boolean refusesToOffload;
+    private boolean lacksHeap;
 
     @Override
     public void execute(Runnable task) {
@@ -41,6 +44,24 @@ public final class ManualLoop implements Loop {
         }
         ready.add(blocking);
         return true;
+    }
+
+    /** While this holds, each task that provides for it runs out of heap instead of doing its work. */
+    public void lackHeap(boolean isSo) {
+        lacksHeap = isSo;
+    }
+
+    @Override
+    public Runnable orIfOutOfHeap(Runnable blocking, Runnable givenUp) {
+        if (!lacksHeap) {
+            return Loop.super.orIfOutOfHeap(blocking, givenUp);
+        }
+        Runnable starved = Loop.super.orIfOutOfHeap(
+                () -> {
+                    throw new OutOfMemoryError("Java heap space");
+                },
+                givenUp);
+        return () -> assertThatThrownBy(starved::run).isInstanceOf(OutOfMemoryError.class);
     }
 
     public boolean hasTimers() {

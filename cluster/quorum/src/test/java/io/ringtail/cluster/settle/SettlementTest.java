@@ -150,6 +150,19 @@ class SettlementTest {
     }
 
     @Test
+    void progressIsKeptAgainAfterTheHeapRanOut() {
+        adopt(four());
+        times.horizon(100);
+        loop.lackHeap(true);
+        comparedWithAll(four(), 150);
+        loop.lackHeap(false);
+        comparedWithAll(four(), 200);
+        loop.pass(10);
+
+        assertThat(settlement.keptWhole()).isEqualTo(200);
+    }
+
+    @Test
     void aComparisonThroughLessThanTheHorizonSupersedesNothing() throws IOException {
         adopt(four());
         settlement.heardOf(new Horizon(200, 1));

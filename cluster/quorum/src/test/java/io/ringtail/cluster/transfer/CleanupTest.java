@@ -148,6 +148,18 @@ class CleanupTest {
     }
 
     @Test
+    void aRingWhoseExaminationRanOutOfHeapIsExaminedAgain() {
+        loop.lackHeap(true);
+        cleanup.ringChanged(Ring.of(joined()));
+        loop.pass(5_000);
+        assertThat(cleanup.cleanEpoch()).isNotEqualTo(5);
+
+        loop.lackHeap(false);
+        loop.pass(5_000);
+        assertThat(cleanup.cleanEpoch()).isEqualTo(5);
+    }
+
+    @Test
     void whatARingMeansThatIsNotInForceAnyMoreIsNotSaid() {
         Topology old = joined();
         cleanup.ringChanged(Ring.of(old));

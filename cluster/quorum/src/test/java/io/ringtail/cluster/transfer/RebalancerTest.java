@@ -239,6 +239,18 @@ class RebalancerTest {
     }
 
     @Test
+    void aGoalWhoseComputationRanOutOfHeapIsComputedAgain() {
+        loop.lackHeap(true);
+        begins(and(members(3), 4));
+        loop.pass(5_000);
+        assertThat(proposed).isNull();
+
+        loop.lackHeap(false);
+        loop.pass(5_000);
+        assertThat(newOwners()).contains(4L);
+    }
+
+    @Test
     void oneOfThreeThatIsDownIsNotWaitedForWhereWritesTakeAQuorum() {
         begins(moving(and(members(3), 4), 0, 4));
         down.add(3L);

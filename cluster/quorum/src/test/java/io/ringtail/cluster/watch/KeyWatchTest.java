@@ -74,6 +74,24 @@ class KeyWatchTest implements KeyWatch.Listener {
     }
 
     @Test
+    void aWalkThatRanOutOfHeapGoesOn() throws IOException {
+        StoreOptions options = StoreOptions.of(Path.of("/store"))
+                .withFileSystem(new SimulatedFileSystem())
+                .withoutThreads()
+                .withSizes(1 << 20, 1 << 20, 1 << 20, 1 << 20);
+        long endMillis = START_MILLIS + 4000;
+        try (Store store = Store.open(options, StoreListener.NONE)) {
+            set(store, endMillis);
+            loop.lackHeap(true);
+            new KeyWatch(store, this::nowMillis, loop, 1 << 20, this).start();
+            loop.pass(2000);
+            loop.lackHeap(false);
+            loop.pass(3000);
+        }
+        assertThat(expired).containsExactly("k at " + endMillis);
+    }
+
+    @Test
     void aKeyThatHasMovedAwayDoesNotExpireHere() throws IOException {
         StoreOptions options = StoreOptions.of(Path.of("/store"))
                 .withFileSystem(new SimulatedFileSystem())
