@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The spill's new records come first, then what was staged on the heap, then the spill's tombstones. So a root has
  * its pages also for who does not wait for the entry: a backup, or a read at a low level.
  *
+ * <p>If the next leader has to finish the job, a proposer that is still alive reads the changed headers at a majority,
+ * because its next write without a leader starts from them.
+ *
  * <p>Confined to the job's loop, which {@linkplain #end ends} it when the entry has ended.
  */
 public final class Chunks {

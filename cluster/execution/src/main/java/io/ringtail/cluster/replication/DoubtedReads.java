@@ -21,6 +21,9 @@ import java.util.function.Consumer;
  * leader nothing. A comparison under load takes replicas out of sync, and so causes further doubts. Therefore the leader
  * waits for the other followers first.
  *
+ * <p>Of three replicas, one follower's confirmation still counts when a new epoch has the leader propose the entry
+ * again. A node that is being handed the slots always counts, because a majority of their old replicas is needed too.
+ *
  * <p>Confined to the proposal's loop.
  */
 final class DoubtedReads {

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A command first tries all lenders at once, and it only tries a lock that it comes upon on its way. If that fails,
  * it lets go of all and starts again. Then it waits, lender by lender in the order of their ids, and slot by slot. So
  * there is no deadlock.
+ *
+ * <p>A command with few records reads them while it first asks for the locks. It reads them again if a lock comes with
+ * a later stamp.
  */
 public final class BorrowedLocks implements KeyGuard {
 
