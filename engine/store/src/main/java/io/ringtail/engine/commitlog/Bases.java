@@ -16,6 +16,8 @@ import java.util.List;
  * </pre>
  *
  * Confined to the thread that made it. {@link #clear} frees the memory.
+ *
+ * <p>A replay cannot take its bases from the store, which may hold a later header, a merged one, or none.
  */
 final class Bases {
     private static final int CHUNK_BYTES = 1 << 20;

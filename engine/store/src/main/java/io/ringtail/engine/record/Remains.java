@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Releases up to 0.4.0 wrote no such floor. A store {@linkplain #drop drops} the remains from their records as it
  * reads them, where the versions tell the two lives apart. That only adds what the writer would have said, had it seen
  * the dead record, so the result merges with every other copy.
+ *
+ * <p>A floor at the time of the write would hide concurrent weak writes, so the floor is the horizon.
  */
 public final class Remains {
 

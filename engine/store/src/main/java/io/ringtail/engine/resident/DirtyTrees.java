@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * have.
  *
  * <p>The pages are written in steps. The header follows, and the {@link Burial} of the old pages.
+ *
+ * <p>A write-back is no command: it takes no lock of a key, and its header has the version of the last delta. A start,
+ * a stop, a first peer and a command that cannot restart all need the write-back at once.
  */
 final class DirtyTrees {
     /** What is written back in one holding of the lock. */

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The {@link SortedElements} of a set or a hash whose elements have records of their own. The records stay
  * the truth. A write only notes the element's name here, and the next scan reads those records again. So this is right
  * whoever writes, in whatever order. Guarded by the store's write lock.
+ *
+ * <p>There is no write-back, because it would still read and write the record of each changed element.
  */
 final class KeptElements extends Resident {
     /** A collection that has changed more between two scans is packed anew. */

@@ -27,6 +27,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *   <li>A writer advances {@code head} before it writes. So what a reader has read of an entry is right if the entry
  *       {@linkplain #isIntact is intact} afterwards. Until then the bytes may be anything.
  * </ol>
+ *
+ * <p>A circular log needs no allocator, and does not fragment.
  */
 final class BlockRing implements AutoCloseable {
     /** No position. */

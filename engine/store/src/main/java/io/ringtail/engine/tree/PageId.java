@@ -3,6 +3,8 @@ package io.ringtail.engine.tree;
 /**
  * Names a page, or a value that lies outside of its page. What an id names never changes.
  *
+ * <p>Each removed page gets a tombstone of its own, because compaction cannot tell which pages a root reaches.
+ *
  * @param hlc and {@code writer} are the version of the change that wrote it
  * @param number tells apart what one change has written. Its sign bit is {@link #PLAIN_LEAF}
  */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each removal of a tree lies before the earlier ones. So carrying them out in their order moves no rank.
  *   <li>{@link #prepare} has read all pages that a committed removal needs.
  * </ol>
+ *
+ * <p>A sweep inside its command would block the event loop. A background command would first need a write-back, which
+ * takes longer than the sweep.
  */
 final class Removal {
     /** What the tombstone of a page or of a large value counts for. A write-back writes them all at one go. */

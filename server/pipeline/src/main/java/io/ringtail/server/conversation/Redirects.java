@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The map is the same as in an earlier second. Nodes learn of a change at slightly different times, and must not
  *       send a client back and forth.
  * </ol>
+ *
+ * <p>A node keeps no history of maps, because a pool opens new connections with an old map.
  */
 final class Redirects {
     /** Likely to find a client that is wrong about one slot in thirty. */

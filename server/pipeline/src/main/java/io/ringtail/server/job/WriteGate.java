@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the writes of one thread wait while flushes or syncs catch up. Reads do not come here. The thread's event loop
  * closes and opens the gate; the gate of a worker is always open. Confined to its thread.
+ *
+ * <p>The loop does not sleep, because that would stop readers too. With a timer for each writer, the first writer would
+ * close the gate on the others.
  */
 public final class WriteGate {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();

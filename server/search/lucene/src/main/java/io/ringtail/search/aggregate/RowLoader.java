@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns a match of the query into the row that enters the pipeline. Immutable.
  *
+ * <p>Values come from the index's columns for sorting. The key is read only for values outside the schema, JSON arrays,
+ * texts that the column cuts off, and capitals that it has folded.
+ *
  * @param origins by column; null for a column that begins without a value
  * @param selection what must be read of a key
  */

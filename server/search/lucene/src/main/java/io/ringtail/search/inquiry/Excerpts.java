@@ -22,7 +22,12 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** HIGHLIGHT and SUMMARIZE. The parser of the command fills it, and nothing changes afterwards. */
+/**
+ * HIGHLIGHT and SUMMARIZE. The parser of the command fills it, and nothing changes afterwards.
+ *
+ * <p>Lucene's highlighter is not used. Values are bytes and need not be UTF-8, and clients compare the passages with
+ * those of Redis, which overlap.
+ */
 final class Excerpts {
     private static final int FIELDS_MAX = 1024;
 

@@ -37,6 +37,9 @@ import org.apache.lucene.util.BytesRef;
  * <pre>
  * answer = documents:i64 ((1 near:bytes documents:i64)... 0)...     for each word
  * </pre>
+ *
+ * <p>Lucene's {@code DirectSpellChecker} is not used. It ends at a distance of two instead of four, and it counts
+ * deleted documents and all slots of a node.
  */
 final class SpellingInquiry implements Inquiry {
     private static final int WORD_BYTES_MAX = 256;

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Folds case in the same way for documents and for queries, and in every locale. Pure. */
+/**
+ * Folds case in the same way for documents and for queries, and in every locale. Pure.
+ *
+ * <p>Queries ask for both forms of sigma. Folding them in the index would change the tags and groups that clients get.
+ */
 public final class LowerCase {
     private static final Pattern LAST_SIGMA = Pattern.compile("σ(?!\\p{L})");
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Chinese has no blanks. There each ideograph is a word, and a query asks for its ideographs as a phrase.
  *
  * <p>Confined to one thread.
+ *
+ * <p>Lucene's filters for Chinese and for synonyms are not used, because they need characters, and words here are
+ * bytes.
  */
 public final class WordSplitter {
     private final byte[] text;

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Turns JSON from a client (RFC 8259) into {@linkplain JsonText canonical text} by recursive descent. It copies bytes
  * and builds no objects for strings, so a value needs its own size in memory once. Made for one value; confined to its
  * thread.
+ *
+ * <p>Gson is not used: it refuses some valid numbers, and needs several times the memory of a long string.
  */
 final class JsonParser {
     /** Of the name of a member, with its quotes. A name may become the key of an entry. */

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * majorities share a member.
  *
  * <p>Safe for concurrent use; the work is done on the loop of {@link Searches}.
+ *
+ * <p>A search by the index's own name need not ask, because a replica with a newer catalog counts for no quorum. For
+ * that, a change of an existing index also has to reach half of the replicas of one of its partitions.
  */
 public final class CatalogQuorum {
     private static final int PAUSE_MILLIS_MAX = 50;

@@ -18,6 +18,8 @@ import java.util.function.Consumer;
 /**
  * Runs the repairs that prove partitions of a {@link FollowedList}, and forgets what a new ring or catalog has
  * disproved. Confined to the loop of {@link FollowedLists}.
+ *
+ * <p>A repair proves a position only if it begins after the position was noted.
  */
 record PartitionProofs(ClusterNode node, Indexes indexes, Placements placements) {
     /** A failed repair loses the proof of no more partitions. */
