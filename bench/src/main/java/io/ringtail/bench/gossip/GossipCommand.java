@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ringtail bench gossip}: the table of {@code docs/gossip.md}. Confined to the main thread. */
+/** {@code ringtail bench gossip}: rounds and messages by the size of a cluster. Confined to the main thread. */
 @Command(name = "gossip", description = "Simulates gossip among many nodes: how fast news spreads, and what it costs.")
 public final class GossipCommand extends Subcommand {
     @Option(names = "--nodes", paramLabel = "COUNT", split = ",", description = "a list")

@@ -369,7 +369,7 @@ public final class Settings {
             "keyspace",
             SettingType.text("PREFIX NAME VALUE ..."),
             "",
-            "for keys of a prefix: replication-factor, quorum, read-consistency, write-consistency; several times, or separated by semicolons");
+            "for keys of a prefix: replication-factor, quorum, read-consistency, write-consistency, conflict, quota; several times, or separated by semicolons");
     public static final Setting MAXMEMORY = changeable(
             "maxmemory",
             SettingType.bytes(0, Long.MAX_VALUE),

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 /**
  * The {@code RT.…} commands that change the members of the cluster: {@code RT.LEAVE}, {@code RT.REMOVE},
  * {@code RT.REPLACE}, {@code RT.WEIGHT}, {@code RT.REGROUP} and {@code RT.TRANSFERS}. Each sets a goal for the topology and
- * returns; the cluster moves towards it in the background. {@code docs/commands-rt.md} has examples. Safe for concurrent use.
+ * returns; the cluster moves towards it in the background. Safe for concurrent use.
  */
 public record MemberCommands(Services services) {
     private static final String GROUP = "ringtail";

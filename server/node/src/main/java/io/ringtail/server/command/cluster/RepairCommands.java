@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * {@code RT.REPAIR} and {@code RT.MERKLE}: has this node compare what it holds with the other replicas now, to mend
- * what differs or only to tell. Described with examples in {@code docs/commands-rt.md}. Run by workers, which wait.
+ * what differs or only to tell. Described in {@code docs/commands-rt.md}. Run by workers, which wait.
  * Safe for concurrent use.
  */
 public record RepairCommands(Services services) {

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code RT.…}: what this store has that Redis has no words for. Consistency for a connection, who has a key, the ring,
- * the nodes, hints, keyspaces. Described with examples in {@code docs/commands-rt.md}. Safe for concurrent use.
+ * the nodes, hints, keyspaces. Described in {@code docs/commands-rt.md}. Safe for concurrent use.
  */
 public record RingCommands(Services services) {
     private static final String GROUP = "ringtail";
