@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /**
  * The program and the machine that figures come from. Immutable.
  *
- * @param commit the last that has changed more than documentation, so that committing figures does not make them stale
+ * @param commit the last that has changed more than documentation and tests, so that committing figures does not make
+ *     them stale
  * @param uncommitted the changes of the program, as {@code git status} lists them
  */
 record Provenance(String commit, String uncommitted, String machine) {
@@ -35,7 +36,7 @@ record Provenance(String commit, String uncommitted, String machine) {
     private static String git(Path checkout, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("git", "-C", checkout.toString()));
         command.addAll(List.of(arguments));
-        command.addAll(List.of("--", ".", ":!docs", ":!*.md"));
+        command.addAll(List.of("--", ".", ":!docs", ":!*.md", ":(exclude,glob)**/src/test/**"));
         return Programs.run(command).stripTrailing();
     }
 

@@ -87,9 +87,10 @@ final class FiguresCommandTest {
     }
 
     @Test
-    void anotherCommandOrProgramIsMeasuredAnewButOtherDocsAreNot() throws IOException {
+    void anotherCommandOrProgramIsMeasuredAnewButOtherDocsAndTestsAreNot() throws IOException {
         figures(0);
         write("README.md", "new");
+        write("module/src/test/SomeTest.java", "new");
         commit();
         Files.writeString(page, Files.readString(page).replace("bench c", "bench d"));
         assertThat(figures(0, "--list")).isEqualToNormalizingWhitespace("first measured second stale");

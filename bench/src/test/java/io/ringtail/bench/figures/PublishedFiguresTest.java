@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -56,6 +57,17 @@ final class PublishedFiguresTest {
     }
 
     @Test
+    void theReadmeHasTheGainsOfMoreNodes() throws IOException {
+        assertThat(Files.readString(ROOT.resolve("README.md")).replace('\n', ' '))
+                .contains(
+                        "six nodes serve " + gain("Ringtail;cluster", 6) + " times",
+                        "nine nodes " + gain("Ringtail;cluster", 9) + " times",
+                        "Redis Cluster reaches " + gain("Redis Cluster;cluster", 6) + " and "
+                                + gain("Redis Cluster;cluster", 9) + " times",
+                        "Plain clients get " + gain("Ringtail;plain", 6) + " and " + gain("Ringtail;plain", 9));
+    }
+
+    @Test
     void sizingHasTheRatesOfTheTables() throws IOException {
         assertThat(Files.readString(ROOT.resolve("docs/sizing.md")))
                 .contains(
@@ -72,6 +84,15 @@ final class PublishedFiguresTest {
                 " | %.2f | %.2f |",
                 ascending(section, "ratio to Redis", mix + ";1;.*")[0],
                 ascending(section, "ratio to Redis", mix + ";16;.*")[0]);
+    }
+
+    private static String gain(String line, int nodes) throws IOException {
+        return String.format(Locale.ROOT, "%.1f", Math.exp(meanLogRate(line, nodes) - meanLogRate(line, 3)));
+    }
+
+    private static double meanLogRate(String line, int nodes) throws IOException {
+        double[] rates = ascending("scale", "estimate with a core each, ops/s", line + ";[^;]+;\\d+;" + nodes + ";.*");
+        return DoubleStream.of(rates).map(Math::log).average().orElseThrow();
     }
 
     /** The lowest, the median and the highest, to two digits. */
