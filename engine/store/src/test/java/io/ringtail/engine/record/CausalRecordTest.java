@@ -624,7 +624,7 @@ class CausalRecordTest {
 
     @Test
     void takesSoManyBytesBesideItsValues() {
-        // As docs/data-model.md has them.
+        // As docs/formats/README.md has them.
         assertThat(overhead(1, 1)).isEqualTo(24);
         assertThat(overhead(2, 1)).isEqualTo(40);
         assertThat(overhead(2, 2)).isEqualTo(43);
