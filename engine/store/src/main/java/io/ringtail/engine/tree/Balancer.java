@@ -2,6 +2,7 @@ package io.ringtail.engine.tree;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -191,12 +192,21 @@ final class Balancer {
         private final List<Child> children;
         /** Small leaves that are meant to grow, and are not joined. */
         private final List<Child> growingEnds = new ArrayList<>(0);
-        private Run changes;
+        private final Run changes;
+
+        /**
+         * The changes that have gone down, always all of a child. They stay in the run until the end, because a long
+         * chain would otherwise be copied once for each child.
+         */
+        private final BitSet taken = new BitSet(0);
+
+        private int waitingBytes;
 
         Inner(Page page) {
             height = page.height;
             children = new ArrayList<>(Arrays.asList(page.children));
             changes = page.run;
+            waitingBytes = changes.size();
         }
 
         int firstChange(int child) {
@@ -222,7 +232,7 @@ final class Balancer {
                     index++;
                 }
             }
-            return new Page(height, changes, children);
+            return new Page(height, changes.without(taken), children);
         }
 
         /**
@@ -234,16 +244,23 @@ final class Balancer {
             int mostBytes = 0;
             for (int i = 0, from = 0; from < changes.count; i++) {
                 int to = firstChange(i + 1);
-                if (from < to && children.get(i).count() + changes.added(from, to) == 0) {
-                    return i;
-                }
-                if (changes.size(from, to) > mostBytes) {
-                    fullest = i;
-                    mostBytes = changes.size(from, to);
+                if (areWaiting(from, to)) {
+                    if (children.get(i).count() + changes.added(from, to) == 0) {
+                        return i;
+                    }
+                    if (changes.size(from, to) > mostBytes) {
+                        fullest = i;
+                        mostBytes = changes.size(from, to);
+                    }
                 }
                 from = to;
             }
-            return changes.size() > bytesMax || mostBytes >= batchBytes ? fullest : -1;
+            return waitingBytes > bytesMax || mostBytes >= batchBytes ? fullest : -1;
+        }
+
+        /** @param from the first change of a child, and {@code to} that of the next child */
+        private boolean areWaiting(int from, int to) {
+            return from < to && !taken.get(from);
         }
 
         /** A child that has lost all its keys keeps its range, until {@link #drain} joins it with a neighbor. */
@@ -262,7 +279,7 @@ final class Balancer {
                     i += replace(i, 1, Balancer.this.cut(take(i), first, end));
                 }
             }
-            return new Page(height, changes, children);
+            return new Page(height, changes.without(taken), children);
         }
 
         private void empty(int child) {
@@ -301,9 +318,12 @@ final class Balancer {
         private Run takeChanges(int child) {
             int from = firstChange(child);
             int to = firstChange(child + 1);
-            Run taken = changes.slice(from, to);
-            changes = changes.without(from, to);
-            return taken;
+            if (!areWaiting(from, to)) {
+                return Run.EMPTY;
+            }
+            taken.set(from, to);
+            waitingBytes -= changes.size(from, to);
+            return changes.slice(from, to);
         }
 
         /** A child's page with the changes that waited for it here. */

@@ -1,6 +1,7 @@
 package io.ringtail.engine.tree;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Entries in the order of their keys, in the bytes in which they are stored: the contents of a leaf, or the changes
@@ -191,6 +192,24 @@ final class Run {
 
     Run without(int from, int to) {
         return new Run(size() - size(from, to), count - to + from).append(this, 0, from).append(this, to, count);
+    }
+
+    /** Returns this run itself if no index is set. */
+    Run without(BitSet indexes) {
+        if (indexes.isEmpty()) {
+            return this;
+        }
+        int leftBytes = size();
+        for (int from = indexes.nextSetBit(0); from >= 0; from = indexes.nextSetBit(indexes.nextClearBit(from))) {
+            leftBytes -= size(from, indexes.nextClearBit(from));
+        }
+        Run made = new Run(leftBytes, count - indexes.cardinality());
+        int next = 0;
+        for (int from = indexes.nextSetBit(0); from >= 0; from = indexes.nextSetBit(next)) {
+            made.append(this, next, from);
+            next = indexes.nextClearBit(from);
+        }
+        return made.append(this, next, count);
     }
 
     /** These entries with the changes {@code upper[from, to)} laid over them. A leaf keeps no removals. */
