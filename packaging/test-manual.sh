@@ -25,10 +25,10 @@ not_run=(
   'docker load -i *' 'docker run -d --name ringtail *' 'check --data-dir /data'
   # These are settings and output.
   '[[]Service]' {MemoryMax,LimitNOFILE,TimeoutStopSec,LoadCredential}'=*' 'include /run/*' 'dump-back-length narrow'
-  'psync-json no' 'psync-target auto' 'follower0:*' 'in sync' 'sound again'
+  'psync-json no' 'in sync' 'sound again'
   # These only name a command in a sentence.
   'ringtail '{backup,datacenter,'log repair','import redis://…'} 'export --target ringtail' 'kill -9' 'WAIT 1'
-  'REPLICAOF host port' 'JSON.SET key $' 'SET … KEEPTTL' 'DEBUG DIGEST-VALUE key …' RT.{KEYSPACE,REMOVE,SWITCHOVER}
+  'REPLICAOF host port' 'JSON.SET key $' 'SET … KEEPTTL' 'DEBUG DIGEST-VALUE key …' RT.{KEYSPACE,REMOVE}
 )
 
 declare -A placeholders=() taken=()
