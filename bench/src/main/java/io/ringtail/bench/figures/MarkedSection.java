@@ -9,7 +9,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A part of the page that benchmarks fill. {@code docs/measuring.md} describes its marks. Immutable.
+ * A part of the page that benchmarks fill. Immutable.
+ *
+ * <p>A section stands between two HTML comments, and only its commands survive a run. The first comment has its name
+ * and rules, each of which must find something:
+ *
+ * <pre>
+ *   peer: PROGRAM             must be on the path
+ *   table: TITLE|TITLE=NEW    these columns of each table that has them
+ *   lines: REGEX              each matching line; only the group, if there is one
+ *   last: REGEX               the same for the last matching line
+ * </pre>
  *
  * @param rules the lines of the opening comment behind the name
  * @param body the text between the comments

@@ -12,8 +12,8 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * The work of one kind of application: the data it starts with, and the operations it draws from. {@code
- * docs/measuring.md} describes the text that mixes are read from. Immutable.
+ * The work of one kind of application: the data it starts with, and the operations it draws from. The head of {@code
+ * mixes.txt} describes the text that mixes are read from. Immutable.
  *
  * @param pipelineMin shallower pipelines are not measured
  * @param pipelineMax deeper pipelines are not measured
