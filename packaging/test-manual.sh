@@ -217,6 +217,9 @@ bucket() {
   follower=$!
   export -f last_backup_time
   await "((\$(last_backup_time) > $time))"
+  # SIGTERM interrupts the first backup, and ends the tool well only once it follows the logs.
+  time=$(last_backup_time)
+  await "redis-cli -h 10.0.0.1 INCR followed && ((\$(last_backup_time) > $time))"
   stop "$follower"
   check 'ringtail backup s3://bucket/prod --encryption-key-file backup.key --list'
   placeholders[2030-01-31T14:05:00Z]=$(grep -oE '[0-9-]+T[0-9:.]+Z' <<< "$output" | tail -n 1)
