@@ -136,7 +136,7 @@ class OutageFiguresTest {
                 .contains(cluster.id(0), cluster.id(1), cluster.id(2)));
         cluster.stop(2);
         await(() -> assertThat(StatusScreen.of(status(client)))
-                .contains("Start it, with an empty data directory")
+                .contains("Start it, with an empty data directory", "RT.REPLACE " + cluster.id(2))
                 .contains("RT.REMOVE " + cluster.id(2), "\nService available: all keys", Release.VERSION)
                 .containsPattern("EVENT\n *\\d+ (s|min) ")
                 .doesNotContain("CRITICAL  The service is down"));

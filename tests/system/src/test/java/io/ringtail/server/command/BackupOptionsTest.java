@@ -83,6 +83,14 @@ class BackupOptionsTest {
             }
         }
         List<String> all = firstMoments(backups);
+        Path restored = directory.resolve("restored");
+        assertThat(ToolRun.of("restore", backups, "--data-dir", restored, "--at", "2999-01-01T00:00:00Z")
+                        .output())
+                .contains("a new backup may cover that time");
+        assertThat(ToolRun.of("restore", backups, "--data-dir", restored, "--at", "1")
+                        .output())
+                .contains("has no backup of")
+                .doesNotContain("a new backup");
         assertThat(ToolRun.of("backup", backups, "--delete", "1").output()).contains("no backup that begins at");
         assertThat(Tools.ringtail("backup", backups, "--delete", all.get(1))).isZero();
         assertThat(Tools.ringtail("backup", backups, "--prune", "--keep-for", "1d"))

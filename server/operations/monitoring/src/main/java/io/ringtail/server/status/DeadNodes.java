@@ -64,6 +64,7 @@ record DeadNodes(Topology topology, LongPredicate isDown, Findings.Changes chang
         return topology.transition().isLeaving(member.id())
                 ? "It is being removed."
                 : "Start it, with an empty data directory if its disk is lost. To go on with one node fewer: RT.REMOVE "
-                        + member.name();
+                        + member.name() + ". To give its place to a new member: RT.REPLACE " + member.name()
+                        + " NEW-ID";
     }
 }

@@ -77,8 +77,10 @@ public interface BackupPlace extends Closeable {
                 return backup;
             }
         }
+        boolean isLater = moment != null && moment.isAfter(Instant.ofEpochMilli(newestMillis));
         throw new IOException(this + (moment == null ? " cannot give its latest backup" : " has no backup of " + moment)
-                + "; it has " + String.join("; ", catalog.lines()));
+                + "; it has " + String.join("; ", catalog.lines())
+                + (isLater ? ". If the cluster still runs, a new backup may cover that time" : ""));
     }
 
     /** Changes a place. Every method may throw {@link FencedException}. Confined to one thread. */
