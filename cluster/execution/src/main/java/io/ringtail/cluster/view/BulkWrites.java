@@ -197,10 +197,16 @@ public final class BulkWrites {
         if (!isInBackground || suspension == null) {
             return null;
         }
-        if (suspension.spill() == null && suspension.changes.bytes(true) + moreBytes > options.stagedBytesMax()) {
+        if (suspension.spill() == null && !mayStage(suspension, moreBytes)) {
             suspension.keep(spills.create());
         }
         return suspension.spill();
+    }
+
+    private boolean mayStage(Suspension of, long moreBytes) {
+        int heapBytesMax = of.isDistributed() ? options.proposedBytesMax() : options.stagedBytesMax();
+        return of.changes.bytes(true) + moreBytes <= heapBytesMax
+                && of.changes.encodedBytes() + moreBytes <= options.longBytes();
     }
 
     // ---- reading back

@@ -254,7 +254,8 @@ final class RunningNode implements SimulatedNode {
     /** From run to run a spill takes all elements of a long command, most of them, or those of large ones only. */
     private BulkOptions bulkOptions() {
         int stagedBytesMax = STAGED_BYTES_STEP * Math.floorMod(machine.world().seed() / 2, 4);
-        return new BulkOptions(sizes.longCount(), BulkOptions.DEFAULT.longBytes(), stagedBytesMax, setup.flaws());
+        int longBytes = BulkOptions.DEFAULT.longBytes();
+        return new BulkOptions(sizes.longCount(), longBytes, stagedBytesMax, stagedBytesMax, setup.flaws());
     }
 
     ClusterNode node() {
