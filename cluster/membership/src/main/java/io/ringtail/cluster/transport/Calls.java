@@ -22,6 +22,7 @@ public final class Calls {
     /** Requests under way at one time. */
     public static final int MAX_PENDING = 1 << 16;
 
+    /** Two sweeps are at least so far apart, because each looks at all requests. */
     private static final long SWEEP_MILLIS = 20;
     /**
      * So much more time has a request for each MiB of it: a large value has to be sent, and written to the member's
@@ -57,6 +58,7 @@ public final class Calls {
 
     private final Transport transport;
     private final Loop loop;
+    private final Alarm sweep;
     private final MessageReader reader = new MessageReader();
     private @Nullable Pending[] table = new Pending[256];
     /** Requests that are much older than the others, such as long scripts: the table would have to span them. */
@@ -64,11 +66,11 @@ public final class Calls {
 
     private long nextId = 1;
     private int pendingCount;
-    private boolean sweepScheduled;
 
     public Calls(Transport transport, Loop loop) {
         this.transport = transport;
         this.loop = loop;
+        sweep = new Alarm(loop, this::sweep);
     }
 
     /** Starts a request: its type, and room for the id that {@link #send} gives it. */
@@ -171,9 +173,13 @@ public final class Calls {
         long deadline = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         put(new Pending(id, memberId, deadline, callback));
         pendingCount++;
-        if (!sweepScheduled) {
-            sweepScheduled = true;
-            loop.schedule(this::sweep, SWEEP_MILLIS);
+        sweepAfter(deadline);
+    }
+
+    private void sweepAfter(long deadlineNanos) {
+        if (!sweep.ringsBy(deadlineNanos + TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS))) {
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - loop.nanoTime()) + 1;
+            sweep.ringWithin(Math.max(SWEEP_MILLIS, leftMillis));
         }
     }
 
@@ -250,12 +256,16 @@ public final class Calls {
     }
 
     private void sweep() {
-        sweepScheduled = false;
         long now = loop.nanoTime();
-        failWhere(pending -> pending.deadlineNanos - now <= 0, true);
-        if (pendingCount > 0 && !sweepScheduled) {
-            sweepScheduled = true;
-            loop.schedule(this::sweep, SWEEP_MILLIS);
+        try {
+            failWhere(pending -> pending.deadlineNanos - now <= 0, true);
+        } finally {
+            for (Pending pending : table) {
+                if (pending != null) {
+                    sweepAfter(pending.deadlineNanos);
+                }
+            }
+            lasting.values().forEach(pending -> sweepAfter(pending.deadlineNanos));
         }
     }
 

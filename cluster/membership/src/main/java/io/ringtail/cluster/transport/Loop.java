@@ -13,13 +13,10 @@ import org.jspecify.annotations.Nullable;
  * A thread that runs one thing at a time, with timers: an event loop, or the one thread of a simulation. Safe for
  * concurrent use.
  */
-public interface Loop extends Executor {
+public interface Loop extends Executor, Timers {
     /** Runs a task on the loop, after what it is doing now. */
     @Override
     void execute(Runnable task);
-
-    /** Runs a task on the loop once so many milliseconds have passed. */
-    void schedule(Runnable task, long delayMillis);
 
     /**
      * Schedules the next run of a periodic task. It may come half a period early or late, so that the periodic tasks of
@@ -28,9 +25,6 @@ public interface Loop extends Executor {
     default void scheduleTick(Runnable task, long periodMillis) {
         schedule(task, periodMillis);
     }
-
-    /** A clock that only goes forward, by which timeouts are measured. */
-    long nanoTime();
 
     /** On the loop: a turn has taken so long by the machine's clock. A loop in simulated time ignores that. */
     default void countTurn(long nanos) {}

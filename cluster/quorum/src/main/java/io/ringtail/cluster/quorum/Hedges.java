@@ -1,6 +1,7 @@
 package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.message.MessageWriter;
+import io.ringtail.cluster.transport.Alarm;
 import io.ringtail.cluster.transport.Calls;
 import io.ringtail.cluster.transport.Loop;
 import java.util.ArrayDeque;
@@ -64,6 +65,7 @@ public final class Hedges {
          */
         protected void ended(boolean tellsLatency) {
             ended = true;
+            forgetEnded();
             latency.setLate(memberId, false);
             long nowNanos = loop.nanoTime();
             // A request that has left before its time tells nothing either.
@@ -77,13 +79,13 @@ public final class Hedges {
     private final PeerLatency latency;
     private final Outboxes outboxes;
     private final ArrayDeque<Asked> unanswered = new ArrayDeque<>();
-    /** Of the checks that are scheduled, the earliest first. */
-    private final ArrayDeque<Long> checkNanos = new ArrayDeque<>();
+    private final Alarm check;
 
     Hedges(Loop loop, PeerLatency latency, Outboxes outboxes) {
         this.loop = loop;
         this.latency = latency;
         this.outboxes = outboxes;
+        check = new Alarm(loop, this::check);
     }
 
     /** Whether a request to the member has been hedged, and none has ended since. */
@@ -103,16 +105,23 @@ public final class Hedges {
 
     /** The loop is woken only when a request may be late, and checks keep their distance. */
     private void checkAt(long dueNanos, long nowNanos) {
-        if (checkNanos.isEmpty() || checkNanos.getFirst() - dueNanos > TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS)) {
-            long millis = Math.max(CHECK_MILLIS, TimeUnit.NANOSECONDS.toMillis(dueNanos - nowNanos) + 1);
-            checkNanos.addFirst(nowNanos + TimeUnit.MILLISECONDS.toNanos(millis));
-            loop.schedule(this::check, millis);
+        if (!check.ringsBy(dueNanos + TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS))) {
+            check.ringWithin(Math.max(CHECK_MILLIS, TimeUnit.NANOSECONDS.toMillis(dueNanos - nowNanos) + 1));
+        }
+    }
+
+    private void forgetEnded() {
+        while (unanswered.peek() instanceof Asked oldest && oldest.ended) {
+            unanswered.remove();
+        }
+        if (unanswered.isEmpty()) {
+            check.clear();
         }
     }
 
     private void check() {
         long now = loop.nanoTime();
-        boolean wasHeldUp = now - checkNanos.removeFirst() > TimeUnit.MILLISECONDS.toNanos(HELD_UP_MILLIS);
+        boolean wasHeldUp = now - check.dueNanos() > TimeUnit.MILLISECONDS.toNanos(HELD_UP_MILLIS);
         unanswered.removeIf(asked -> asked.ended || asked.hedged);
         List<Asked> late = null;
         for (Asked asked : unanswered) {

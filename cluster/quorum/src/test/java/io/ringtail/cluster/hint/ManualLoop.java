@@ -12,13 +12,14 @@ import java.util.PriorityQueue;
  * thread.
  */
 public final class ManualLoop implements Loop {
-    private record Timer(long dueNanos, long order, Runnable task) {}
+    private record Scheduled(long dueNanos, long order, Runnable task) {}
 
     private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
-    private final PriorityQueue<Timer> timers =
-            new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::order));
+    private final PriorityQueue<Scheduled> timers =
+            new PriorityQueue<>(Comparator.comparingLong(Scheduled::dueNanos).thenComparingLong(Scheduled::order));
     private long nanos;
     private long order;
+    private int expiredCount;
     boolean refusesToOffload;
     private boolean lacksHeap;
 
@@ -29,7 +30,14 @@ public final class ManualLoop implements Loop {
 
     @Override
     public void schedule(Runnable task, long delayMillis) {
-        timers.add(new Timer(nanos + delayMillis * 1_000_000, order++, task));
+        scheduleCancellable(task, delayMillis);
+    }
+
+    @Override
+    public Timer scheduleCancellable(Runnable task, long delayMillis) {
+        Scheduled timer = new Scheduled(nanos + delayMillis * 1_000_000, order++, task);
+        timers.add(timer);
+        return () -> timers.remove(timer);
     }
 
     @Override
@@ -68,6 +76,11 @@ public final class ManualLoop implements Loop {
         return !timers.isEmpty();
     }
 
+    /** How many timers have run. */
+    public int expiredCount() {
+        return expiredCount;
+    }
+
     long millis() {
         return nanos / 1_000_000;
     }
@@ -83,12 +96,13 @@ public final class ManualLoop implements Loop {
             while (!ready.isEmpty()) {
                 ready.poll().run();
             }
-            Timer next = timers.peek();
+            Scheduled next = timers.peek();
             if (next == null || next.dueNanos > until) {
                 nanos = Math.max(nanos, until);
                 return;
             }
             timers.poll();
+            expiredCount++;
             nanos = Math.max(nanos, next.dueNanos);
             next.task.run();
         }

@@ -2,59 +2,15 @@ package io.ringtail.cluster.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringtail.cluster.hint.ManualLoop;
 import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
-import io.ringtail.cluster.transport.Loop;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HedgesTest {
     private static final long SLOW_MEMBER = 2;
 
-    /** Runs nothing by itself: time passes when a test says so. */
-    private static final class HandLoop implements Loop {
-        private record Timer(Runnable task, long dueNanos) {}
-
-        private final List<Timer> scheduled = new ArrayList<>();
-        private long nanos;
-
-        @Override
-        public void execute(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public void schedule(Runnable task, long delayMillis) {
-            scheduled.add(new Timer(task, nanos + delayMillis * 1_000_000));
-        }
-
-        @Override
-        public long nanoTime() {
-            return nanos;
-        }
-
-        @Override
-        public boolean offload(Runnable blocking) {
-            return false;
-        }
-
-        void pass(int millis) {
-            for (int i = 0; i < millis; i++) {
-                holdUp(1);
-            }
-        }
-
-        /** Timers run only at the end. */
-        void holdUp(long millis) {
-            nanos += millis * 1_000_000;
-            List<Timer> due = scheduled.stream().filter(timer -> timer.dueNanos <= nanos).toList();
-            scheduled.removeAll(due);
-            due.forEach(timer -> timer.task.run());
-        }
-    }
-
-    private final HandLoop loop = new HandLoop();
+    private final ManualLoop loop = new ManualLoop();
     private final Hedges hedges = new Hedges(loop, new PeerLatency(), new Outboxes(() -> {}));
     private int hedged;
 
@@ -76,7 +32,9 @@ class HedgesTest {
         }
 
         @Override
-        public void replied(long memberId, MessageType type, MessageReader body) {}
+        public void replied(long memberId, MessageType type, MessageReader body) {
+            ended(true);
+        }
 
         @Override
         public void failed(long memberId, boolean timedOut) {}
@@ -99,11 +57,50 @@ class HedgesTest {
     void aLongTurnOfTheAskingLoopPostponesAHedgeOnce() {
         hedges.sent(new LargeRequest(false));
 
-        loop.holdUp(100);
+        holdUp(100);
         loop.pass(100);
         assertThat(hedged).isZero();
 
-        loop.holdUp(100);
+        holdUp(100);
         assertThat(hedged).isOne();
+    }
+
+    @Test
+    void punctualAnswersLetNoTimerExpire() {
+        for (int i = 0; i < 1000; i++) {
+            LargeRequest request = sent();
+            loop.pass(1);
+            answer(request);
+        }
+
+        assertThat(loop.expiredCount()).isZero();
+        assertThat(loop.hasTimers()).isFalse();
+    }
+
+    @Test
+    void aRequestIsHedgedThoughThoseAroundItAreAnswered() {
+        LargeRequest before = sent();
+        sent();
+        answer(before);
+        answer(sent());
+        loop.pass(15);
+
+        assertThat(hedged).isOne();
+    }
+
+    private LargeRequest sent() {
+        LargeRequest request = new LargeRequest(false);
+        hedges.sent(request);
+        return request;
+    }
+
+    private static void answer(LargeRequest request) {
+        request.replied(SLOW_MEMBER, MessageType.READ_REPLY, new MessageReader());
+    }
+
+    /** Timers run only at the end. */
+    private void holdUp(long millis) {
+        loop.spend(millis);
+        loop.pass(0);
     }
 }

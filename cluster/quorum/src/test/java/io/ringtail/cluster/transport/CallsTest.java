@@ -8,6 +8,7 @@ import io.ringtail.cluster.message.MessageReader;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,33 @@ class CallsTest implements Transport, Calls.Callback {
 
         answer(lastSentId);
         assertThat(replies).isOne();
+    }
+
+    @Test
+    void eachRequestEndsAtItsOwnTimeWhateverWasAskedBefore() {
+        for (int millis : new int[] {5000, 100, 1000}) {
+            calls.expect(1, millis, this);
+        }
+        List<Integer> ended = new ArrayList<>();
+        for (int millis : new int[] {99, 2, 898, 2, 3998, 2}) {
+            loop.pass(millis);
+            ended.add(timeouts);
+        }
+
+        assertThat(ended).containsExactly(0, 1, 1, 2, 2, 3);
+        assertThat(loop.hasTimers()).isFalse();
+    }
+
+    @Test
+    void punctualAnswersWakeTheLoopOnceInATimeout() {
+        for (int i = 0; i < 10_000; i++) {
+            long id = calls.expect(1, 1000, this);
+            loop.pass(1);
+            answer(id);
+        }
+
+        assertThat(timeouts).isZero();
+        assertThat(loop.expiredCount()).isLessThanOrEqualTo(10);
     }
 
     private void answer(long id) {

@@ -2,6 +2,7 @@ package io.ringtail.server.loop;
 
 import io.netty.channel.EventLoop;
 import io.ringtail.cluster.transport.Loop;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,7 +56,16 @@ public final class EventLoopLoop implements Loop {
 
     /** Likewise, for whoever has no more than the event loop. */
     public static void schedule(EventLoop eventLoop, Runnable task, long delayMillis) {
-        scheduleNanos(eventLoop, task, TimeUnit.MILLISECONDS.toNanos(delayMillis));
+        scheduleCancellable(eventLoop, task, delayMillis);
+    }
+
+    @Override
+    public Timer scheduleCancellable(Runnable task, long delayMillis) {
+        return scheduleCancellable(eventLoop, task, delayMillis);
+    }
+
+    public static Timer scheduleCancellable(EventLoop eventLoop, Runnable task, long delayMillis) {
+        return scheduleNanos(eventLoop, task, TimeUnit.MILLISECONDS.toNanos(delayMillis));
     }
 
     @Override
@@ -69,12 +79,13 @@ public final class EventLoopLoop implements Loop {
         return period / 2 + period - (now + period / 2) % period;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // nobody takes a timer back
-    private static void scheduleNanos(EventLoop eventLoop, Runnable task, long delayNanos) {
+    private static Timer scheduleNanos(EventLoop eventLoop, Runnable task, long delayNanos) {
         try {
-            eventLoop.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+            Future<?> scheduled = eventLoop.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+            return () -> scheduled.cancel(false);
         } catch (RejectedExecutionException e) {
             LOG.debug("a timer came after its loop's end");
+            return () -> {};
         }
     }
 

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import io.ringtail.cluster.message.MalformedMessageException;
 import io.ringtail.cluster.message.ProtocolVersion;
+import io.ringtail.cluster.transport.Alarm;
 import io.ringtail.cluster.transport.Transport;
 import io.ringtail.server.loop.Addresses;
 import io.ringtail.server.tls.Tls;
@@ -75,7 +76,8 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private boolean mayCompress;
     private boolean waitsForMemory;
     private boolean inTurn;
-    private boolean joinsLaterTurn;
+    /** Is set while only unhurried messages are queued. */
+    private final Alarm laterTurn;
     private boolean lostIn;
     private boolean lostOut;
     private long heardMillis;
@@ -89,6 +91,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
 
     private PeerSocket(LoopLinks links, Channel channel, User user) {
         this.links = links;
+        laterTurn = new Alarm(links.loop(), this::joinTurn);
         this.network = links.network();
         this.channel = channel;
         this.user = user;
@@ -363,7 +366,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
             return false;
         }
         if (isUnhurried && hasRoomForMore()) {
-            joinLaterTurn();
+            laterTurn.ringWithin(Transport.UNHURRIED_MILLIS);
         } else {
             joinTurn();
         }
@@ -386,22 +389,10 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void joinLaterTurn() {
-        if (joinsLaterTurn) {
-            return;
-        }
-        joinsLaterTurn = true;
-        links.loop().schedule(() -> {
-            joinsLaterTurn = false;
-            if (queue.messages() > 0) {
-                joinTurn();
-            }
-        }, Transport.UNHURRIED_MILLIS);
-    }
-
     /** Sends what the turn queued. */
     void endTurn() {
         inTurn = false;
+        laterTurn.clear();
         if (closed) {
             return;
         }

@@ -3,6 +3,7 @@ package io.ringtail.server.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringtail.cluster.transport.Timers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -35,6 +36,25 @@ class ControlLoopTest {
         loop.execute(() -> {});
         loop.schedule(() -> {}, 1);
         assertThat(loop.offload(() -> {})).isFalse();
+    }
+
+    @Test
+    void aTimerThatIsCancelledDoesNotRunEvenIfItWasDue() throws Exception {
+        OffloadPool pool = new OffloadPool(1, () -> {});
+        ControlLoop control = new ControlLoop(Sockets.best(), pool);
+        EventLoopLoop loop = control.loop();
+        CompletableFuture<String> ran = new CompletableFuture<>();
+
+        loop.execute(() -> {
+            List<Timers.Timer> timers = new ArrayList<>();
+            loop.schedule(() -> timers.forEach(Timers.Timer::cancel), 0);
+            timers.add(loop.scheduleCancellable(() -> ran.complete("cancelled"), 0));
+            loop.schedule(() -> ran.complete("kept"), 1);
+        });
+
+        assertThat(ran.get(10, TimeUnit.SECONDS)).isEqualTo("kept");
+        control.close(5000);
+        pool.close(5000);
     }
 
     @Test

@@ -2,7 +2,8 @@ package io.ringtail.server.conversation;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.function.ObjLongConsumer;
+import io.ringtail.cluster.transport.Alarm;
+import io.ringtail.cluster.transport.Timers;
 
 /**
  * Keeps the first replies of a pipeline in the wire until the others follow, as {@code TCP_CORK} does. So a pipeline
@@ -16,14 +17,12 @@ final class Cork {
     static final int BYTES_MAX = 16 << 10;
 
     private final Wire wire;
-    private final ObjLongConsumer<Runnable> scheduler;
+    private final Alarm timeIsUp;
     private boolean holdsAny;
-    private boolean hasTimer;
 
-    /** @param scheduler runs a step after so many milliseconds */
-    Cork(Wire wire, ObjLongConsumer<Runnable> scheduler) {
+    Cork(Wire wire, Timers timers) {
         this.wire = wire;
-        this.scheduler = scheduler;
+        timeIsUp = new Alarm(timers, this::release);
     }
 
     boolean holdsAny() {
@@ -32,7 +31,10 @@ final class Cork {
 
     /** Takes over a buffer, and sends it behind all that is held. */
     void send(ByteBuf replies) {
-        holdsAny = false;
+        if (holdsAny) {
+            holdsAny = false;
+            timeIsUp.clear();
+        }
         wire.send(replies);
     }
 
@@ -44,15 +46,7 @@ final class Cork {
         }
         wire.write(replies);
         holdsAny = true;
-        if (!hasTimer) {
-            hasTimer = true;
-            scheduler.accept(this::timeIsUp, MILLIS_MAX);
-        }
-    }
-
-    private void timeIsUp() {
-        hasTimer = false;
-        release();
+        timeIsUp.ringWithin(MILLIS_MAX);
     }
 
     /** Sends what is held. */

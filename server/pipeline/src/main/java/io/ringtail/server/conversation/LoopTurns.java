@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.node.DataLoop;
+import io.ringtail.cluster.transport.Timers;
 import io.ringtail.cluster.view.WriteRefusedException;
 import io.ringtail.server.command.service.DataSource;
 import io.ringtail.server.command.service.LoopData;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the event loop, except {@link #durable}.
  */
-final class LoopTurns implements Turns, CurrentTurn {
+final class LoopTurns implements Turns, CurrentTurn, Timers {
     /** Turns whose replies wait for the disk before connections are no longer read. */
     private static final int MAX_HELD_TURNS = 1024;
 
@@ -131,6 +132,11 @@ final class LoopTurns implements Turns, CurrentTurn {
     @Override
     public void schedule(Runnable step, long delayMillis) {
         EventLoopLoop.schedule(loop, step, delayMillis);
+    }
+
+    @Override
+    public Timer scheduleCancellable(Runnable step, long delayMillis) {
+        return EventLoopLoop.scheduleCancellable(loop, step, delayMillis);
     }
 
     @Override

@@ -25,7 +25,7 @@ final class Output {
     Output(EventLoopContext loop, Wire wire, Session session, Pipeline pipeline) {
         this.loop = loop;
         this.wire = wire;
-        this.cork = new Cork(wire, loop.turns::schedule);
+        this.cork = new Cork(wire, loop.turns);
         this.session = session;
         this.pipeline = pipeline;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.ringtail.cluster.transport.Timers;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,7 +16,17 @@ final class CorkTest {
     private final StringBuilder pending = new StringBuilder();
     private final List<String> writes = new ArrayList<>();
     private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
-    private final Cork cork = new Cork(wire(), (step, _) -> timers.add(step));
+    private final Cork cork = new Cork(wire(), new Timers() {
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public void schedule(Runnable step, long delayMillis) {
+            timers.add(step);
+        }
+    });
 
     private Wire wire() {
         return (Wire) Proxy.newProxyInstance(
@@ -56,6 +67,17 @@ final class CorkTest {
         timers.remove().run();
 
         assertThat(writes).containsExactly("a", "b");
+    }
+
+    @Test
+    void theTimerOfAnEarlierPipelineSplitsNoLaterOne() {
+        cork.hold(bytes("a"));
+        cork.send(bytes("b"));
+        cork.hold(bytes("c"));
+        timers.remove().run();
+        cork.send(bytes("d"));
+
+        assertThat(writes).containsExactly("ab", "cd");
     }
 
     @Test
