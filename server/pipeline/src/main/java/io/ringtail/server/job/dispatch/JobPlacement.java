@@ -163,7 +163,11 @@ final class JobPlacement {
                 || findings.has(Finding.NEEDS_REPLICA)
                 || findings.has(Finding.NEEDS_LOCKS)
                 || findings.has(Finding.NEEDS_PARTS)
-                || Plan.readsThenWrites(command)) {
+                || Plan.readsThenWrites(command)
+                // In its queue the job still runs first, which tells how much of large values it needs.
+                || (followers == Followers.NONE
+                        && !Plan.mayBeBlind(job)
+                        && !plan.keysOf(job).isEmpty())) {
             return place(job, followers);
         }
         // It must not change what an earlier read has shown and may have to show again.

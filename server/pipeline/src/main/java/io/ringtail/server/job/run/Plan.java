@@ -181,6 +181,16 @@ public final class Plan extends AbstractList<Key> implements RandomAccess {
                 && command.firstKey() == command.lastKey();
     }
 
+    /** Whether a write may do without reading its keys. Any other would be restarted at its first read. */
+    public static boolean mayBeBlind(Job write) {
+        Command command = write.command();
+        return command.has(CommandFlag.OVERWRITES)
+                ? !hasOneKey(command) || isPlainWrite(write)
+                : !command.has(CommandFlag.WRITE)
+                        || command.name().equals("msetex")
+                        || (command.has(CommandFlag.KEYWISE) && command.has(CommandFlag.READS_FIRST));
+    }
+
     /** Whether a job is a {@code SET} that reads nothing: it has no option other than an expiry. */
     public static boolean isPlainWrite(Job job) {
         Request request = job.request();
