@@ -60,8 +60,8 @@ public final class SharedReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllo
         };
     }
 
-    /** The buffer, empty, or another one while somebody still has it. */
-    private ByteBuf take(ByteBufAllocator allocator) {
+    /** The buffer, empty, or another one while somebody still has it. It may also be used for sending. */
+    ByteBuf take(ByteBufAllocator allocator) {
         return buffer.refCnt() == 1 ? buffer.clear().retain() : allocator.ioBuffer(SIZE);
     }
 

@@ -89,24 +89,24 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
     private long queuedBefore;
     private long appendedBefore;
 
-    private PeerSocket(LoopLinks links, Channel channel, User user) {
+    private PeerSocket(LoopLinks links, Channel channel, boolean isPlain, User user) {
         this.links = links;
         laterTurn = new Alarm(links.loop(), this::joinTurn);
         this.network = links.network();
         this.channel = channel;
         this.user = user;
         this.reader = new ExpandingReader(network.receiveMemory());
-        this.queue = new SendQueue(channel);
+        this.queue = new SendQueue(channel, isPlain);
     }
 
     /** Puts a connection with a user onto a channel that is new. */
     static PeerSocket install(LoopLinks links, Channel channel, User user) {
-        PeerSocket socket = new PeerSocket(links, channel, user);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         Tls tls = links.network().tls();
         SslHandler encryption = tls == null ? null : tls.forNode(channel.alloc(), channel.parent() != null);
+        PeerSocket socket = new PeerSocket(links, channel, encryption == null, user);
         if (encryption == null) {
             // A channel asks for its handle once, and may move to another loop.
             channel.config().setRecvByteBufAllocator(
@@ -461,6 +461,7 @@ final class PeerSocket extends ChannelInboundHandlerAdapter {
                     + " bytes wait for it");
         }
         isStill = queued == 0 && delayed.isEmpty() && !lostIn && !lostOut;
+        queue.trim();
         hadBacklog = hasBacklog;
         queuedBefore = queued;
         appendedBefore = appended;

@@ -2,7 +2,8 @@ package io.ringtail.server.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOutboundBuffer;
+import io.ringtail.server.loop.DirectSocket;
+import java.io.IOException;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,11 @@ final class SendQueue {
     /** A smaller turn gains too little. The last message of a handshake is smaller, and has to stay plain. */
     private static final int COMPRESSED_BYTES_MIN = 256;
 
+    /** A buffer up to this size serves the next turn too, if the socket has taken all of it. */
+    private static final int KEPT_BYTES_MAX = 32 << 10;
+
     private final Channel channel;
+    private final DirectSocket socket;
     private final CRC32C crc = new CRC32C();
     private @Nullable ByteBuf filling;
     private int firstCapacity = SMALLEST_CHUNK;
@@ -30,8 +35,10 @@ final class SendQueue {
     /** Null unless this turn is compressed. */
     private PeerMetrics.@Nullable Link compressionCounts;
 
-    SendQueue(Channel channel) {
+    /** @param isPlain false with TLS */
+    SendQueue(Channel channel, boolean isPlain) {
         this.channel = channel;
+        socket = new DirectSocket(channel, isPlain);
     }
 
     /** Has the frames up to the next {@link #flush} compressed. To be called before the first of them. */
@@ -104,8 +111,7 @@ final class SendQueue {
 
     /** The part of them that the channel has been given. */
     long backlogBytes() {
-        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-        return pending == null ? 0 : pending.totalPendingWriteBytes();
+        return socket.pendingBytes();
     }
 
     /** Bytes appended since the connection began, less what compression has saved. */
@@ -125,10 +131,11 @@ final class SendQueue {
 
     /** Writes what was appended since the last time, in one piece. Returns how many bytes that took. */
     long flush() {
-        ByteBuf buffer = filling;
-        filling = null;
+        PeerMetrics.Link counts = turnBytes < COMPRESSED_BYTES_MIN ? null : compressionCounts;
+        ByteBuf buffer = turnBytes == 0 || (counts == null && trySendAll()) ? null : filling;
         if (buffer != null) {
-            write(buffer, turnBytes < COMPRESSED_BYTES_MIN ? null : compressionCounts);
+            filling = null;
+            write(buffer, counts);
         }
         long writtenBytes = turnBytes - savedBytes;
         // The next turn will be about as large as this one: its buffer need not grow by and by.
@@ -141,6 +148,32 @@ final class SendQueue {
             channel.flush();
         }
         return writtenBytes;
+    }
+
+    /** Sends what the socket takes at once of the buffer that is being filled. Returns whether that was all. */
+    private boolean trySendAll() {
+        ByteBuf buffer = filling;
+        if (buffer == null || buffer.capacity() > KEPT_BYTES_MAX || !socket.isClear()) {
+            return false;
+        }
+        try {
+            int ignored = socket.trySend(buffer);
+        } catch (IOException e) {
+            // The channel meets the broken connection too, and ends it.
+            return false;
+        }
+        if (buffer.isReadable()) {
+            return false;
+        }
+        buffer.clear();
+        return true;
+    }
+
+    /** Gives back a buffer that is only kept for later turns. */
+    void trim() {
+        if (turnBytes == 0) {
+            close();
+        }
     }
 
     /** Drops what has not been written. */

@@ -46,7 +46,7 @@ class CompressedFramesTest {
         long seed = Long.getLong("ringtail.seed", System.nanoTime());
         Random random = new Random(seed);
         EmbeddedChannel channel = new EmbeddedChannel();
-        SendQueue queue = new SendQueue(channel);
+        SendQueue queue = new SendQueue(channel, true);
         ExpandingReader reader = newReader();
         Queue<byte[]> sent = new ArrayDeque<>();
         long wireBytes = 0;

@@ -9,15 +9,14 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.channel.unix.Socket;
-import io.netty.channel.unix.UnixChannel;
 import io.ringtail.server.conversation.Conversation;
 import io.ringtail.server.conversation.EventLoopContext;
 import io.ringtail.server.conversation.Wire;
 import io.ringtail.server.loop.Addresses;
+import io.ringtail.server.loop.DirectSocket;
+import io.ringtail.server.loop.SharedReceiveBuffer;
 import io.ringtail.server.security.Logins;
 import io.ringtail.server.session.Session;
 import io.ringtail.server.session.Sessions;
@@ -35,31 +34,32 @@ final class SocketWire extends ChannelInboundHandlerAdapter implements Wire {
     private final Logins logins;
     private final Conversation conversation;
     private final ReadingWatch reading;
-    /** Null where bytes have to pass the channel: with TLS, and without epoll. */
-    private final @Nullable Socket socket;
+    private final DirectSocket socket;
+    private final SharedReceiveBuffer shared;
     /** Both ends of a connection by the Unix socket, as Redis names them; null for TCP. */
     private final @Nullable String unixAddress;
 
     /** Null without TLS. */
-private final @Nullable TlsRecords records;
+    private final @Nullable TlsRecords records;
 
-private boolean wasActive;
+    private boolean wasActive;
 
     /** @param socketPath of the Unix socket by which the client has come; null for TCP */
     SocketWire(EventLoopContext context, Channel channel, boolean authenticated, @Nullable String socketPath) {
         this.channel = channel;
         unixAddress = socketPath == null ? null : socketPath + ":0";
         boolean isPlain = channel.pipeline().get(TlsGate.class) == null;
-        socket = isPlain && channel instanceof UnixChannel unix && unix.fd() instanceof Socket own ? own : null;
+        socket = new DirectSocket(channel, isPlain);
+        shared = context.receiveBuffer;
         sessions = context.services.sessions();
         logins = context.services.security().logins();
         conversation = new Conversation(context, this, authenticated);
         reading = new ReadingWatch(channel, conversation::answerOn);
-channel.config().setRecvByteBufAllocator(context.receiveBuffer.limitedTo(conversation::readBytes));
-records = isPlain ? null : new TlsRecords(() -> conversation.received(Unpooled.EMPTY_BUFFER));
-if (records != null) {
-channel.pipeline().addFirst(records);
-}
+        channel.config().setRecvByteBufAllocator(context.receiveBuffer.limitedTo(conversation::readBytes));
+        records = isPlain ? null : new TlsRecords(() -> conversation.received(Unpooled.EMPTY_BUFFER));
+        if (records != null) {
+            channel.pipeline().addFirst(records);
+        }
     }
 
     Session session() {
@@ -144,14 +144,11 @@ channel.pipeline().addFirst(records);
         }
     }
 
-    /** Nearly all replies fit into the socket at once, and need not pass the channel's queue. */
     @Override
     public void send(ByteBuf replies) {
-        if (socket != null && replies.hasMemoryAddress() && pendingBytes() == 0 && channel.isActive()) {
+        if (socket.isClear()) {
             try {
-                int sent = socket.sendAddress(replies.memoryAddress(), replies.readerIndex(), replies.writerIndex());
-                reading.wrote(sent);
-                replies.skipBytes(sent);
+                reading.wrote(socket.trySend(replies, shared));
             } catch (IOException e) {
                 replies.clear();
                 conversation.failed(e);
@@ -167,19 +164,18 @@ channel.pipeline().addFirst(records);
 
     @Override
     public long pendingBytes() {
-        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-        return pending == null ? 0 : pending.totalPendingWriteBytes();
+        return socket.pendingBytes();
     }
 
     @Override
     public int undecodedBytes() {
-return records == null ? 0 : records.heldBytes();
-}
+        return records == null ? 0 : records.heldBytes();
+    }
 
-@Override
-public void reads(boolean reads) {
+    @Override
+    public void reads(boolean reads) {
         if (channel.config().isAutoRead() != reads && channel.isActive()
-&& !(channel instanceof DuplexChannel duplex && duplex.isInputShutdown())) {
+                && !(channel instanceof DuplexChannel duplex && duplex.isInputShutdown())) {
             channel.config().setAutoRead(reads);
         }
     }

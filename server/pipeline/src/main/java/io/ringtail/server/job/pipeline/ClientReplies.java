@@ -168,9 +168,12 @@ public final class ClientReplies implements HeldReply.Owner {
         Gaps ofTurn = gaps;
         count = 0;
         gaps = null;
-        ByteBuf out = writer.drain(allocator);
         // Without replies, nobody is told of these writes.
         WriteGroup writes = client.pending.takeGroup();
+        boolean isShortWait = (writes != null || shown != null || ofTurn != null)
+                && writer.size() > 0
+                && writer.size() <= HeldBuffers.SHORT_BYTES_MAX;
+        ByteBuf out = isShortWait ? Unpooled.wrappedBuffer(writer.takeBytes()) : writer.drain(allocator);
         if (out == null) {
             if (ofTurn != null) {
                 hold(new HeldReply(this, Unpooled.EMPTY_BUFFER, 0, null, null, ofTurn), null);

@@ -70,7 +70,7 @@ final class Gaps {
         if (hasMoved) {
             findOffsets(ByteBufUtil.getBytes(own));
         }
-        ByteBuf out = allocator.buffer(own.readableBytes() + answeredBytes);
+        ByteBuf out = HeldBuffers.of(own.readableBytes() + answeredBytes, allocator);
         for (; filled < answered; filled++) {
             Gap gap = gap(filled);
             gaps.set(filled, null);
