@@ -28,7 +28,9 @@ final class PeerLatency {
     private final Map<Long, Estimate> estimates = new ConcurrentHashMap<>();
 
     private Estimate of(long memberId) {
-        return estimates.computeIfAbsent(memberId, id -> new Estimate());
+        // Each turn asks several times, and a plain look-up runs much less code.
+        Estimate known = estimates.get(memberId);
+        return known != null ? known : estimates.computeIfAbsent(memberId, _ -> new Estimate());
     }
 
     /** Takes note of how long an answer took; for one that has not come, of how long it has been waited for. */

@@ -2,8 +2,6 @@ package io.ringtail.cluster.quorum;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.memory.MemoryBudget;
-import java.util.Collections;
-import java.util.EnumSet;
 import java.util.Set;
 
 /**
@@ -29,10 +27,8 @@ public record QuorumOptions(
     public static final QuorumOptions DEFAULT = new QuorumOptions(2000, 2000, 256L << 20, Set.of());
 
     public QuorumOptions {
-        // Asked for with each key: a look at one bit.
-        EnumSet<Flaw> planted = EnumSet.noneOf(Flaw.class);
-        planted.addAll(flaws);
-        flaws = Collections.unmodifiableSet(planted);
+        // Each key asks for flaws. An empty set of this kind answers without a further call.
+        flaws = Set.copyOf(flaws);
     }
 
     public QuorumOptions(

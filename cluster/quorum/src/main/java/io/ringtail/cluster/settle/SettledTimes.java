@@ -31,10 +31,22 @@ public final class SettledTimes implements TombstoneRule {
     /** Of one that is forgotten whatever is settled. */
     public static final long ALREADY = 0;
 
-    /** Times by partition. Immutable: the arrays are not to be written to. */
+    /**
+     * Times by partition. Immutable: the arrays are not to be written to.
+     *
+     * @param latest of all these times. Nearly all records are later, and so cause no cache miss in the arrays
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record ByPartition(long[] whole, long[] settled) {
+    public record ByPartition(long[] whole, long[] settled, long latest) {
         static final ByPartition NOTHING = new ByPartition(new long[1], new long[1]);
+
+        public ByPartition(long[] whole, long[] settled) {
+            this(whole, settled, later(latestOf(whole), latestOf(settled)));
+        }
+
+        private static long latestOf(long[] times) {
+            return LongStream.of(times).reduce(0, SettledTimes::later);
+        }
 
         /** How many partitions there are. */
         public int count() {
@@ -71,7 +83,12 @@ public final class SettledTimes implements TombstoneRule {
 
         /** Whether nothing is to be told of a record any more: all replicas are past whatever it hides. */
         public boolean isForgotten(long token, long forgottenThrough) {
-            return forgottenThrough == ALREADY || isThrough(forgottenThrough, settled(token));
+            return forgottenThrough == ALREADY
+                    || (isThrough(forgottenThrough, latest) && isThrough(forgottenThrough, settled(token)));
+        }
+
+        boolean isWhole(long token, long hlc) {
+            return isThrough(hlc, latest) && isThrough(hlc, whole(token));
         }
 
         long whole(long token) {
@@ -137,7 +154,7 @@ public final class SettledTimes implements TombstoneRule {
         long time = closed;
         return isThrough(record.maxHlc(), time)
                 ? session.refuse(time, StoreSession.CLOSED_ACTOR)
-                : accept(session, key, record, byPartition.whole(key.token()), mayBlock);
+                : accept(session, key, record, byPartition, mayBlock);
     }
 
     /**
@@ -148,15 +165,16 @@ public final class SettledTimes implements TombstoneRule {
     public Acceptance acceptCopy(StoreSession session, Key key, Record copy, boolean mayBlock) throws IOException {
         // A clearing that this store knows is no news. Stored in the record, it would take the slot out of sync.
         Record record = copy.withoutClearing(session.floor(key.database()));
-        long whole = byPartition.whole(key.token());
-        if (record.isEmpty() || !isThrough(record.writtenHlc(), whole)) {
-            return accept(session, key, record, whole, mayBlock);
+        ByPartition times = byPartition;
+        if (record.isEmpty() || !times.isWhole(key.token(), record.writtenHlc())) {
+            return accept(session, key, record, times, mayBlock);
         }
+        long whole = times.whole(key.token());
         Record held = new Record();
         return switch (session.get(key, held, mayBlock)) {
             // An expiry alone hides no value: what did may have been forgotten.
             case FOUND -> held.hasValue() || !record.hasValue()
-                    ? accept(session, key, record, whole, mayBlock)
+                    ? accept(session, key, record, times, mayBlock)
                     : acceptSuperseded(session, key, record, whole, mayBlock);
             case COLD -> Acceptance.COLD;
             case MISSING -> acceptSuperseded(session, key, record, whole, mayBlock);
@@ -169,16 +187,18 @@ public final class SettledTimes implements TombstoneRule {
      * been forgotten since, and would come back. But a recent record of an element is taken as it is: its old siblings
      * come from the header, which has held the element while the collection was small.
      */
-    private static Acceptance accept(StoreSession session, Key key, Record record, long whole, boolean mayBlock) throws IOException {
+    private static Acceptance accept(StoreSession session, Key key, Record record, ByPartition times, boolean mayBlock)
+            throws IOException {
         if (!record.isCausal()
-                || !isThrough(record.minHlc(), whole)
-                || (HeaderAbove.isMember(key) && !isThrough(record.maxHlc(), whole))) {
+                || !times.isWhole(key.token(), record.minHlc())
+                || (HeaderAbove.isMember(key) && !times.isWhole(key.token(), record.maxHlc()))) {
             return session.accept(key, record, mayBlock);
         }
         Record held = new Record();
         if (session.get(key, held, mayBlock) == Lookup.COLD) {
             return Acceptance.COLD;
         }
+        long whole = times.whole(key.token());
         return session.accept(key, new Record().copyOf(record).dropUnlessHeld(whole, held), mayBlock);
     }
 
@@ -197,7 +217,7 @@ public final class SettledTimes implements TombstoneRule {
      * Whether this replica is whole through the time of a value: then nobody else can know better what became of it.
      */
     public boolean isWhole(Key key, Record record) {
-        return isThrough(record.writtenHlc(), byPartition.whole(key.token()));
+        return byPartition.isWhole(key.token(), record.writtenHlc());
     }
 
     // ---- what is forgotten

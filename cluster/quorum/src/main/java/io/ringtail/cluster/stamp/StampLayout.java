@@ -2,11 +2,13 @@ package io.ringtail.cluster.stamp;
 
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.ring.AlikeKeyspaces;
+import io.ringtail.cluster.ring.ReplicaSet;
 import io.ringtail.cluster.ring.Ring;
 import io.ringtail.cluster.topology.Keyspace;
 import io.ringtail.engine.record.HashSlot;
 import io.ringtail.engine.record.Key;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,6 +30,10 @@ public final class StampLayout {
     private final IdentityHashMap<Keyspace, Integer> firstPositions = new IdentityHashMap<>();
     private final SlotStamp[] stamps;
     private final boolean hasOneKeyspace;
+    private final int slotsEach;
+
+    /** By group and partition. Each stored write asks, and the ring's own tables would cost it several cache misses. */
+    private final BitSet replicated = new BitSet();
 
     /** Has no stamps. */
     public StampLayout(Ring ring) {
@@ -45,6 +51,10 @@ public final class StampLayout {
             }
         }
         hasOneKeyspace = ring.topology().keyspaces().size() == 1 && !groups.isEmpty();
+        slotsEach = HashSlot.COUNT / ring.topology().partitions();
+        for (int first = 0; selfIndex >= 0 && first < stamps.length; first += slotsEach) {
+            replicated.set(first / slotsEach, replicasOf(stamps[first]).contains(selfIndex));
+        }
     }
 
     /** The layout of the next ring. It keeps these stamps if they stand for the same keys there. */
@@ -74,21 +84,21 @@ public final class StampLayout {
      * count on, and a majority of returned replicas would give out their counts a second time.
      */
     private void resetMoved(StampLayout following) {
-        int slotsEach = HashSlot.COUNT
-                / Math.max(
-                        ring.topology().partitions(), following.ring.topology().partitions());
-        for (int first = 0; first < stamps.length; first += slotsEach) {
+        int step = Math.min(slotsEach, following.slotsEach);
+        for (int first = 0; first < stamps.length; first += step) {
             if (isOwned(stamps[first]) != following.isOwned(stamps[first])) {
-                Arrays.stream(stamps, first, first + slotsEach).forEach(SlotStamp::reset);
+                Arrays.stream(stamps, first, first + step).forEach(SlotStamp::reset);
             }
         }
     }
 
     /** Whether this node is a replica of a stamp's keys, and is not just being handed them. */
     boolean isOwned(SlotStamp stamp) {
-        return selfIndex >= 0
-                && ring.replicas(keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()))
-                        .isBefore(selfIndex);
+        return selfIndex >= 0 && replicasOf(stamp).isBefore(selfIndex);
+    }
+
+    private ReplicaSet replicasOf(SlotStamp stamp) {
+        return ring.replicas(keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()));
     }
 
     /** Stamps outlast a move of the home, so that the next leaders can trust their stores. */
@@ -145,9 +155,7 @@ public final class StampLayout {
 
     /** Whether this node is a replica of a stamp's keys, or is being handed them. */
     public boolean isReplicated(SlotStamp stamp) {
-        return selfIndex >= 0
-                && ring.replicas(keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()))
-                        .contains(selfIndex);
+        return replicated.get(stamp.position / slotsEach);
     }
 
     public void forEachOf(int slot, Consumer<SlotStamp> action) {

@@ -232,6 +232,17 @@ class SettledTimesTest {
     }
 
     @Test
+    void aPartitionIsJudgedByItsOwnTimesAlone() {
+        SettledTimes.ByPartition two = new SettledTimes.ByPartition(new long[] {5, 9}, new long[] {3, 7});
+        for (long hlc = 1; hlc <= 10; hlc++) {
+            assertThat(two.isWhole(0, hlc)).isEqualTo(hlc <= 5);
+            assertThat(two.isWhole(-1, hlc)).isEqualTo(hlc <= 9);
+            assertThat(two.isForgotten(0, hlc)).isEqualTo(hlc <= 3);
+            assertThat(two.isForgotten(-1, hlc)).isEqualTo(hlc <= 7);
+        }
+    }
+
+    @Test
     void timesAreByPartition() {
         times.byPartition(new SettledTimes.ByPartition(new long[4], new long[] {1, 2, 3, 4}));
         assertThat(times.droppable(0, 1)).isTrue();

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.quorum.QuorumWorld;
 import io.ringtail.cluster.ring.Ring;
+import io.ringtail.cluster.topology.ConsistencyLevel;
+import io.ringtail.cluster.topology.Keyspace;
+import io.ringtail.engine.record.HashSlot;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -70,6 +73,18 @@ final class SlotStampTest {
     private static void store(SlotStamp replica, Stamp stamp) {
         boolean ignored = replica.beginStoring(stamp, false);
         replica.endStoring(stamp.base(), stamp.count(), true);
+    }
+
+    @Test
+    void aLayoutKnowsWhichStampsItsNodeReplicates() {
+        Keyspace wide = new Keyspace("wide:", 5, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
+        Ring ring = Ring.of(QuorumWorld.topology(7, 1, Keyspace.DEFAULT, wide));
+        StampLayout layout = new StampLayout(ring).followedBy(ring, 3, keeper);
+        int self = ring.topology().indexOf(3);
+        assertThat(layout.size()).isEqualTo(2 * HashSlot.COUNT);
+        layout.forEach(stamp -> assertThat(layout.isReplicated(stamp))
+                .isEqualTo(ring.replicas(layout.keyspaceOf(stamp), HashSlot.firstToken(stamp.slot()))
+                        .contains(self)));
     }
 
     @ParameterizedTest

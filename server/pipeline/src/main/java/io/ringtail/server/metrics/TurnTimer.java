@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class TurnTimer {
     private static final long NO_TURN = 0;
 
-    /** The collector's clock is not read in each turn. So a pause may count that has ended so long before the turn. */
-    private static final long CLOCK_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
+    /** So often a loop that has turns tells that to the watching thread. */
+    private static final long NOTICE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** A sample takes a millisecond or two. An overloaded node, whose turns are all long, gets few of them. */
     private static final long NANOS_PER_SAMPLE = TimeUnit.SECONDS.toNanos(10);
@@ -29,7 +29,8 @@ public final class TurnTimer {
     private final AtomicLong turnNanos = new AtomicLong(NO_TURN);
     private volatile @Nullable Thread thread;
     private volatile @Nullable Sampled sampled;
-    private long clockNanos = System.nanoTime() - CLOCK_AGE_NANOS_MAX;
+    private final PauseClock pauses = new PauseClock(CollectorPauses::nanosOfProcess);
+    private long noticeNanos = System.nanoTime() - NOTICE_NANOS;
     private long collectorNanos;
 
     /** Confined to the watching thread. */
@@ -44,9 +45,9 @@ public final class TurnTimer {
         if (turnNanos.getPlain() != NO_TURN) {
             return;
         }
-        if (nowNanos - clockNanos >= CLOCK_AGE_NANOS_MAX) {
-            clockNanos = nowNanos;
-            collectorNanos = CollectorPauses.nanosOfProcess();
+        collectorNanos = pauses.read(nowNanos);
+        if (nowNanos - noticeNanos >= NOTICE_NANOS) {
+            noticeNanos = nowNanos;
             thread = Thread.currentThread();
             all.noteTurn(nowNanos);
         }
