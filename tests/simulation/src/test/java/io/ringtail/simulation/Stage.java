@@ -60,6 +60,12 @@ final class Stage implements AutoCloseable {
         return new Stage(Set.of(), deployment, nodes, keyspaces, 1);
     }
 
+    /** Its nodes wait for no sync. */
+    static Stage syncingEverySecond(List<Keyspace> keyspaces, int nodes) {
+        Deployment newest = new Deployment(new SplittableRandom(1), SyncPolicy.EVERYSEC, List.of());
+        return new Stage(Set.of(), newest, nodes, keyspaces, 1);
+    }
+
     static Stage withReplicas(int replicas, int nodes) {
         Keyspace keyspace = new Keyspace("", replicas, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
         return withKeyspace(keyspace, nodes, 1);

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,8 +190,8 @@ final class Proposal {
         boolean isStoredHere = held != null && held.isStored;
         // A hint for a patch is made of this node's value.
         boolean suffice = batch.isPlain() && (isStoredHere || batch.payload() != Payload.PATCHES);
-        OwnCopies copies =
-                suffice ? new OwnCopies(shared, shards, votes.councils, entries, batch.parts, this::copied) : null;
+        Consumer<Boolean> copied = isStored -> copied(isStored, votes.councils);
+        OwnCopies copies = suffice ? new OwnCopies(shared, shards, votes.councils, entries, batch.parts, copied) : null;
         if (way instanceof CommitWay.TwoPhase) {
             List<Long> told = votes.members.stream()
                     .filter(member -> holders.contains(member) && !stored.contains(member))
@@ -209,7 +210,7 @@ final class Proposal {
         return stamps.isComplete() ? Fate.APPLIED : Fate.STORED;
     }
 
-    private void copied(boolean isStoredAtMajority) {
+    private void copied(boolean isStoredAtMajority, List<Council> councils) {
         at.quorums.beginTurn();
         if (!isStoredAtMajority) {
             resend(fateOfCopies());
@@ -217,7 +218,9 @@ final class Proposal {
         }
         advance(State.COMMITTED, State.STORED);
         shared.log.retire(id);
-        forgetAfterLog(holders);
+        // While replicas hold an entry, its shards elect no leader unless each of them has a majority. So the loss of
+        // one node could stop shards that bear it, even after the clients have their replies.
+        forgetAfterLog(holders, councils.size() > 1 && !councils.stream().allMatch(Council::bearsLoss));
         stamps.committed();
         end(fateOfCopies(), null);
     }
@@ -252,13 +255,19 @@ final class Proposal {
     /** For a member that has become a holder late. The others may have been told already to forget the proposal. */
     void forgetIfOver(long memberId) {
         if (state == State.STORED || storedParts == batch.parts.size()) {
-            forgetAfterLog(List.of(memberId));
+            forgetAfterLog(List.of(memberId), false);
         }
     }
 
     /** Followers may forget the proposal only when this node's log has its records. */
-    private void forgetAfterLog(List<Long> members) {
-        at.afterLog(failure -> forget(failure == null ? members : List.of(), false));
+    private void forgetAfterLog(List<Long> members, boolean isUrgent) {
+        at.afterLog(failure -> {
+            forget(failure == null ? members : List.of(), isUrgent);
+            if (isUrgent) {
+                // The messages of this turn have been made already.
+                shared.forgetting.endTurn();
+            }
+        });
     }
 
     private void forget(List<Long> members, boolean isUrgent) {

@@ -91,7 +91,7 @@ final class Proposing {
             }
         }
 
-        /** @param isUrgent whether reads may wait for it */
+        /** @param isUrgent whether reads or elections may wait for it */
         void forget(long memberId, long proposalId, boolean isUrgent) {
             toForget.computeIfAbsent(memberId, _ -> Calls.begin(new MessageWriter(), MessageType.FORGET))
                     .writeLong(proposalId);

@@ -12,6 +12,11 @@ import java.util.function.LongPredicate;
  */
 public record Council(List<Long> members, int majority, boolean isTrio) {
 
+    /** Whether a majority is left when any one member is lost. */
+    public boolean bearsLoss() {
+        return members.size() > majority;
+    }
+
     public boolean hasMajority(LongPredicate counts) {
         int count = 0;
         for (int i = 0; i < members.size(); i++) {
