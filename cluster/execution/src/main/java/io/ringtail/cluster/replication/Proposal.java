@@ -218,8 +218,8 @@ final class Proposal {
         }
         advance(State.COMMITTED, State.STORED);
         shared.log.retire(id);
-        // While replicas hold an entry, its shards elect no leader unless each of them has a majority. So the loss of
-        // one node could stop shards that bear it, even after the clients have their replies.
+        // Until an entry is forgotten, an election in one of its shards needs a majority in all of them. A shard that
+        // one lost node stops would stop the others too, so its entries are forgotten at once.
         forgetAfterLog(holders, councils.size() > 1 && !councils.stream().allMatch(Council::bearsLoss));
         stamps.committed();
         end(fateOfCopies(), null);

@@ -39,7 +39,7 @@ class BlindCommandsTest {
         return Plan.mayBeBlind(Job.of(Origin.CLIENT, Caller.elsewhere("test", null, 0, 2), command, request, null));
     }
 
-    /** A write that reads nothing would no longer outlive its leader. */
+    /** In a group a blind write does not outlive its leader, so none may be sent there. */
     @Test
     void eachWriteThatIsSaidToReadDoesRead() throws IOException {
         Stream<String> withOptions =
