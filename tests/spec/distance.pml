@@ -28,6 +28,7 @@ byte held = 1, stored, promised;
 byte established; /* the replicas which know that a new leader has made the entry void */
 byte accepted = 1; /* the holders that have confirmed the entry's reads; the others doubt them */
 byte lacking = NOT_SENT; /* what the leader has told the delegates */
+bool isDirect; /* the leader sends to all replicas itself, so only it can find the entry committed */
 bool isRetracting, isVoid, isDue, isAdopted, hasLost, isEqualized;
 
 inline check() {
@@ -37,7 +38,7 @@ inline check() {
 
 /* A replica in the epoch of a loss takes no message of the epoch before. The lost ones may go on. */
 #define hearsLeader(r) (!hasLost || !has(alive, r))
-#define isSent(r) (r < EACH || lacking != NOT_SENT)
+#define isSent(r) (r < EACH || lacking != NOT_SENT || isDirect)
 
 inline accept(r) {
     atomic {
@@ -51,7 +52,8 @@ inline accept(r) {
 
 inline store(r) {
     d_step {
-        has(held & ~stored, r) && hearsLeader(r) && (count(accepted) >= MAJORITY || delegateCommits(r / EACH));
+        has(held & ~stored, r) && hearsLeader(r) && !(isDirect && isRetracting) &&
+                (count(accepted) >= MAJORITY || delegateCommits(r / EACH));
         stored = stored | bit(r); isDue = true;
         if :: count(stored) >= MAJORITY -> held = held & ~stored :: else fi;
         check()
@@ -67,7 +69,7 @@ inline promise(r) {
     d_step {
         ELECTIONS > 0 && has(alive & ~promised, r) && count(promised & alive) < quorum;
         promised = promised | bit(r);
-        isAdopted = isAdopted || has(held | stored, r)
+        isAdopted = isAdopted || has(stored, r) || (has(held, r) && !(r == 0 && isRetracting))
     }
 }
 
@@ -88,9 +90,13 @@ active proctype Steps() {
     do
     anyFollower(accept) anyReplica(store) anyFollower(retract) anyReplica(promise)
     /* The leader waits for some of its near followers. Later acceptances only add to them. */
-    :: d_step { lacking == NOT_SENT; lacking = MAJORITY - count(accepted) }
-    /* The leader takes the entry back only when it has all answers, and they are no majority. */
-    :: d_step { RETRACTIONS > 0 && !isRetracting && count(accepted) < MAJORITY && stored == 0; isRetracting = true }
+    :: d_step { lacking == NOT_SENT && !isDirect; lacking = MAJORITY - count(accepted) }
+    :: d_step { RETRACTIONS > 0 && lacking == NOT_SENT && !isDirect; isDirect = true }
+    /* With delegates the leader takes the entry back only when it has all answers, and they are no majority. */
+    :: d_step {
+        RETRACTIONS > 0 && !isRetracting && (isDirect || count(accepted) < MAJORITY) && stored == 0;
+        isRetracting = true
+    }
     :: d_step { isRetracting && held == 1 && !has(promised, 0); held = 0; isVoid = true; check() }
     :: d_step {
         isElected && isAdopted && (established & promised & alive) == 0;

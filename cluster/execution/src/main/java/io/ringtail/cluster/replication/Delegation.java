@@ -76,6 +76,7 @@ final class Delegation {
         }
         replicas.add(memberId);
         proposal.delegated.add(memberId);
+        proposal.wasDelegated = true;
         unanswered++;
         return true;
     }

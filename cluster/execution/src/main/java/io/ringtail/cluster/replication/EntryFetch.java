@@ -28,7 +28,9 @@ final class EntryFetch {
     private final EntryLog.Held held;
     private final ArrayDeque<Key> missing = new ArrayDeque<>();
     private int reading;
-    private boolean hasFailed;
+
+    /** Whether one of the latest reads has succeeded. */
+    private boolean hasFetched;
 
     EntryFetch(ShardLoop at, EntryLog log, EntryLog.Held held) {
         this.log = log;
@@ -41,8 +43,6 @@ final class EntryFetch {
         if (log.find(held.id) != held) {
             return;
         }
-        hasFailed = false;
-        missing.clear();
         Shards shards = node.shards();
         ChangeCursor change = new ChangeCursor();
         for (LogEntry entry : LogEntry.allOf(held.body)) {
@@ -90,45 +90,61 @@ final class EntryFetch {
     }
 
     private void readNext() {
-        if (hasFailed) {
-            at.later(RETRY_MILLIS, this::begin);
-        } else if (missing.isEmpty()) {
+        hasFetched = false;
+        if (missing.isEmpty()) {
             log.forget(held.id);
-        } else {
-            reading = Math.min(READS_MAX, missing.size());
-            for (int i = reading; i > 0; i--) {
-                read(missing.remove());
-            }
+            return;
+        }
+        reading = Math.min(READS_MAX, missing.size());
+        for (int i = reading; i > 0; i--) {
+            read(missing.remove());
         }
     }
 
     private void read(Key key) {
         at.readForEntry(key, (found, failure) -> {
-            if (failure == null && !found.isEmpty()) {
+            if (failure != null) {
+                missing.add(key);
+            } else if (found.isEmpty()) {
+                hasFetched = true;
+            } else {
                 node.locked(Stripes.of(key), () -> store(key, found));
             }
-            answered(failure == null);
+            if (--reading == 0) {
+                goOn();
+            }
         });
     }
 
     private void store(Key key, Record found) {
         at.quorums.beginTurn();
-        try {
-            if (new Admission(at).admit(node.selfId, node.ringView.ring().epoch()) == Verdict.ACCEPTED) {
-                at.data.apply(key, found);
-                return;
-            }
-        } catch (UncheckedIOException e) {
-            // The store has reported the damage, and reads of the key fail here anyway.
+        if (new Admission(at).admit(node.selfId, node.ringView.ring().epoch()) != Verdict.ACCEPTED) {
+            missing.add(key);
             return;
         }
-        hasFailed = true;
+        hasFetched = true;
+        try {
+            at.data.apply(key, found);
+        } catch (UncheckedIOException e) {
+            // The store has reported the damage, and reads of the key fail here anyway.
+        }
     }
 
-    private void answered(boolean isRead) {
-        hasFailed |= !isRead;
-        if (--reading == 0) {
+    private void goOn() {
+        if (hasFetched) {
             at.later(0, this::readNext);
+            return;
+        }
+        // A key may lack its majority for long, and the other keys need not wait for it.
+        at.later(
+                0, () -> log.narrow(held, missing.stream().mapToLong(Key::token).toArray()));
+        at.later(RETRY_MILLIS, this::retry);
+    }
+
+    private void retry() {
+        if (log.find(held.id) == held) {
+            missing.removeIf(key -> !node.isActive() || !node.shards().isReplicated(key));
+            readNext();
         }
     }
 }

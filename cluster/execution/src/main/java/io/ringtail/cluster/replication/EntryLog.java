@@ -58,6 +58,9 @@ public final class EntryLog {
 
         boolean wasTold;
 
+        /** Whether its proposer has said that nobody has committed it, or will. No candidate need hear of it then. */
+        volatile boolean isRetracted;
+
         /** Those that this node has made for its chunks. The body does not name them. */
         volatile List<Chunks.State> ownStates = List.of();
 
@@ -339,6 +342,15 @@ public final class EntryLog {
         }
     }
 
+    /** Reads wait for a retired proposal only if their keys have these tokens. */
+    void narrow(Held retired, long[] tokens) {
+        node.locked(retired.stripe, () -> {
+            if (retired.mark != null) {
+                node.unapplied.narrow(retired.mark, tokens);
+            }
+        });
+    }
+
     private void unmark(Held of) {
         if (of.mark != null) {
             node.unapplied.remove(of.mark);
@@ -351,7 +363,7 @@ public final class EntryLog {
         Shards shards = node.shards();
         for (Held each : held.values()) {
             for (LogEntry entry : LogEntry.allOf(each.body)) {
-                if (entry.hasChanges() && !Collections.disjoint(wanted, entry.shards(shards))) {
+                if (entry.hasChanges() && !each.isRetracted && !Collections.disjoint(wanted, entry.shards(shards))) {
                     each.wasTold = true;
                     out.writeBoolean(each.body[0] == LogEntry.APPLY);
                     out.writeRaw(entry.body, entry.offset, entry.end - entry.offset);

@@ -80,8 +80,10 @@ final class Proposal {
 
     private int failedParts;
 
-    /** Whether a follower or a delegate may have found the proposal committed, without this node knowing. */
-    private boolean mayBeCommitted;
+    /** Whether a round has had delegates. They may find the proposal committed, without this node knowing. */
+    boolean wasDelegated;
+
+    private boolean hasMissedAnswer;
 
     /** How many of the {@link #holders} are of a quick round. Such a holder may have stored the entries. */
     private int quickHolderCount;
@@ -303,23 +305,28 @@ final class Proposal {
 
     /** An answer is lost or has come too late to count, so the member may also get the proposal late. */
     void missedAnswer() {
-        mayBeCommitted = true;
+        hasMissedAnswer = true;
     }
 
     /** No round has found a majority. */
     void abandon(@Nullable Verdict refusal) {
         advance(State.PROPOSED, State.ABANDONED);
-        if (runsAgain(refusal)
-                && held != null
-                && !holders.isEmpty()
-                && !mayBeCommitted
-                && quickHolderCount == 0
-                && delegated.isEmpty()
-                && node.hasDelegates()) {
+        if (held == null || holders.isEmpty() || mayBeCommittedElsewhere() || !node.hasDelegates()) {
+            giveUp(refusal);
+            return;
+        }
+        held.isRetracted = true;
+        if (runsAgain(refusal) && !hasMissedAnswer) {
             Retraction.begin(at, id, holders, () -> giveUp(refusal));
         } else {
+            // The outcome stays unknown, because a silent holder may still tell a candidate of the entries.
+            Retraction.begin(at, id, new ArrayList<>(holders), () -> {});
             giveUp(refusal);
         }
+    }
+
+    private boolean mayBeCommittedElsewhere() {
+        return quickHolderCount > 0 || !delegated.isEmpty() || (wasDelegated && hasMissedAnswer);
     }
 
     /** Whether the commands get another run if the proposal is void. */

@@ -18,8 +18,9 @@ import java.util.function.Consumer;
  * ones can doubt its reads, so without this each such doubt would end with an unknown outcome. So would an entry of
  * several shards that meets, in each of them, a replica with a promise to a candidate that has lost.
  *
- * <p>Only for a proposal that nobody can have found committed. If a holder refuses, the next leader decides as usual.
- * Confined to its loop.
+ * <p>Only for a proposal that nobody can have found committed. It is void once all holders have dropped it. If one of
+ * them is silent or refuses, the next leader decides. But the others tell no further candidate of the proposal, so its
+ * shards elect their leaders even while one of them lacks a majority. Confined to its loop.
  */
 public final class Retraction {
     private Retraction() {}
@@ -47,12 +48,14 @@ public final class Retraction {
     public static void request(ShardLoop at, EntryLog log, ReplyPath from, long id, MessageReader in) {
         long proposalId = in.readLong();
         at.node.locked(() -> {
+            EntryLog.Held held = log.find(proposalId);
             // A node that has started again does not know whom it has told.
-            boolean isDropped = log.find(proposalId) instanceof EntryLog.Held held
-                    && held.proposerId != 0
-                    && (!held.wasTold || at.node.has(Flaw.TOLD_ENTRY_RETRACTED));
+            boolean isDropped =
+                    held != null && held.proposerId != 0 && (!held.wasTold || at.node.has(Flaw.TOLD_ENTRY_RETRACTED));
             if (isDropped) {
                 log.forget(proposalId);
+            } else if (held != null) {
+                held.isRetracted = true;
             }
             at.afterLog(failure -> {
                 boolean isLogged = failure == null && at.node.store.refusal(WriteKind.URGENT) == null;

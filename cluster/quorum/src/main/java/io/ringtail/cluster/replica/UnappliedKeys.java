@@ -29,7 +29,7 @@ public final class UnappliedKeys {
     /** The keys of one proposal. */
     public static final class Mark {
         /** Null for all keys. */
-        private final long @Nullable [] tokens;
+        private long @Nullable [] tokens;
 
         private final boolean mayBeOwn;
         private final Set<Wait> waits = new LinkedHashSet<>();
@@ -63,12 +63,21 @@ public final class UnappliedKeys {
     }
 
     private static final class Wait {
-        final List<Mark> marks;
+        final List<Mark> marks = new ArrayList<>(1);
+        final long fromToken;
+        final long throughToken;
         final Runnable passed;
 
-        Wait(List<Mark> marks, Runnable passed) {
-            this.marks = marks;
+        Wait(long fromToken, long throughToken, Runnable passed) {
+            this.fromToken = fromToken;
+            this.throughToken = throughToken;
             this.passed = passed;
+        }
+
+        void pass(Mark mark) {
+            if (marks.remove(mark) && marks.isEmpty()) {
+                passed.run();
+            }
         }
     }
 
@@ -95,25 +104,38 @@ public final class UnappliedKeys {
     public synchronized Mark add(long @Nullable [] tokens, boolean mayBeOwn, boolean isInChunks) {
         Mark mark = new Mark(tokens, mayBeOwn, !isInChunks);
         marks.add(mark);
-        count(mark, 1);
+        count(tokens, 1);
         return mark;
     }
 
     public synchronized void remove(Mark mark) {
         marks.remove(mark);
-        count(mark, -1);
+        count(mark.tokens, -1);
         for (Wait wait : mark.waits) {
-            if (wait.marks.remove(mark) && wait.marks.isEmpty()) {
-                wait.passed.run();
+            wait.pass(mark);
+        }
+    }
+
+    /** Leaves only some keys marked. Reads of the others go on. */
+    public synchronized void narrow(Mark mark, long[] tokens) {
+        long[] former = mark.tokens;
+        mark.tokens = tokens;
+        // In this order, so that no reader finds a key unmarked that stays marked.
+        count(tokens, 1);
+        count(former, -1);
+        for (Wait wait : List.copyOf(mark.waits)) {
+            if (!mark.holdsUp(wait.fromToken, wait.throughToken)) {
+                mark.waits.remove(wait);
+                wait.pass(mark);
             }
         }
     }
 
-    private void count(Mark mark, int more) {
-        if (mark.tokens == null) {
+    private void count(long @Nullable [] tokens, int more) {
+        if (tokens == null) {
             ofAllKeys.addAndGet(more);
         } else {
-            for (long token : mark.tokens) {
+            for (long token : tokens) {
                 cells.setRelease(cell(token), cells.getPlain(cell(token)) + more);
             }
         }
@@ -159,7 +181,7 @@ public final class UnappliedKeys {
 
     /** The same for so long. */
     public synchronized void await(long fromToken, long throughToken, long millis, Loop loop, Consumer<Boolean> told) {
-        Wait wait = new Wait(new ArrayList<>(1), () -> loop.execute(() -> told.accept(true)));
+        Wait wait = new Wait(fromToken, throughToken, () -> loop.execute(() -> told.accept(true)));
         for (Mark mark : marks) {
             if (mark.holdsUp(fromToken, throughToken)) {
                 wait.marks.add(mark);

@@ -9,9 +9,12 @@ import io.ringtail.cluster.leader.Leadership;
 import io.ringtail.cluster.message.MessageType;
 import io.ringtail.cluster.message.MessageWriter;
 import io.ringtail.simulation.SimulatedNode;
+import io.ringtail.simulation.world.SimulatedMachine;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,6 +142,30 @@ class DistanceTest {
         assertThat(incrementThatIsToldBeforeItsRetraction()).startsWith("TIMEOUT");
         assertThat(incrementThatIsToldBeforeItsRetraction(Flaw.TOLD_ENTRY_RETRACTED))
                 .isEqualTo("11");
+    }
+
+    @Test
+    void anEntryThatASilentDelegateMayHaveCommittedIsNotTakenBack() {
+        try (DistantCluster cluster = new DistantCluster("dc1:2,dc2:2", "dc1")) {
+            List<SimulatedMachine> machines = List.copyOf(cluster.world.machines());
+            List<MessageType> sent = new ArrayList<>();
+            cluster.world.network().lose((_, _, type) -> {
+                if (type == MessageType.DELEGATE.code()) {
+                    machines.subList(2, 4)
+                            .forEach(far -> machines.subList(0, 2)
+                                    .forEach(near -> cluster.world.network().cut(far, near, true)));
+                }
+                Stream.of(MessageType.COMMIT, MessageType.RETRACT)
+                        .filter(each -> each.code() == type)
+                        .forEach(sent::add);
+                return false;
+            });
+
+            assertThat(cluster.ask(0, "INCR n")).startsWith("TIMEOUT");
+            cluster.members.pass(1_000);
+
+            assertThat(sent).containsOnly(MessageType.COMMIT);
+        }
     }
 
     private static String incrementThatIsToldBeforeItsRetraction(Flaw... flaws) {
