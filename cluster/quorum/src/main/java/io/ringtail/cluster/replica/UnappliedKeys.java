@@ -147,7 +147,8 @@ public final class UnappliedKeys {
     }
 
     public boolean mayHave(long token) {
-        return !isEmpty && (cells.get(cell(token)) != 0 || ofAllKeys.get() != 0) && !isIgnored;
+        // A mark of all keys may be narrowed between the two reads. The cell has counted it by then, so it comes last.
+        return !isEmpty && (ofAllKeys.get() != 0 || cells.get(cell(token)) != 0) && !isIgnored;
     }
 
     /** The same for the keys from one token through another. */
