@@ -10,6 +10,7 @@ import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leaders;
+import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replication.Chunks;
@@ -28,6 +29,7 @@ import io.ringtail.cluster.view.Overlay;
 import io.ringtail.cluster.view.Pause;
 import io.ringtail.engine.Spill;
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
@@ -359,14 +361,23 @@ public final class EntryCommit implements ChangeSink {
         if (chunks == null) {
             Draft entry = stamped(key);
             entry.write(key, record);
-            LockGrants borrowed = client.locks.borrowed();
-            if (record.isCausal() && (!isWhole || (borrowed != null && !borrowed.isCurrent(key, local.shards())))) {
+            if (record.isCausal() && !isAlwaysMerged(key) && (!isWhole || isBorrowedBehind(key))) {
                 entry.needsMerge();
             }
         } else {
             chunks.write(key, record);
         }
         client.pending.wrote(key, false, false);
+    }
+
+    /** Replicas merge such a record in any case, so it need not keep them from copying the header beside it. */
+    private boolean isAlwaysMerged(Key key) {
+        return MemberKeys.isOfElement(key) && peers.versions().hasReached(ProtocolVersion.MERGED_ELEMENTS);
+    }
+
+    private boolean isBorrowedBehind(Key key) {
+        LockGrants borrowed = context.client().locks.borrowed();
+        return borrowed != null && !borrowed.isCurrent(key, local.shards());
     }
 
     @Override

@@ -155,6 +155,9 @@ public final class ProtocolVersion {
     /** From which on a question for the catalog also asks for flushes that void an index. */
     public static final int FLUSHED_INDEXES = 14;
 
+    /** From which on a replica merges the elements of sets and hashes even if their slot's records are whole. */
+    public static final int MERGED_ELEMENTS = 14;
+
     private static final String PROPERTY = "ringtail.protocol.version";
 
     /**

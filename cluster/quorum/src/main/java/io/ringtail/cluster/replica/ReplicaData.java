@@ -132,7 +132,7 @@ public final class ReplicaData implements AutoCloseable {
 
     /** The same for a record that the leader has made of just what this node holds. */
     public void applyWhole(Key key, Record whole) {
-        if (key.hasSubkey() && !MemberKeys.isOfTree(key)) {
+        if (MemberKeys.isOfElement(key)) {
             // The leader reads an element's settled tombstone as missing, and a set's member gets no floor. In this
             // memtable the tombstone may still hide an older record in a table, so it must not be replaced.
             apply(key, whole);

@@ -10,6 +10,7 @@ import static io.ringtail.engine.memtable.Memtable.LARGE_START;
 import static io.ringtail.engine.memtable.Memtable.SMALL_SIZE_MAX;
 
 import io.ringtail.engine.io.Region;
+import io.ringtail.engine.record.Overwrite;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.ValuePatch;
 import java.lang.invoke.MethodHandles;
@@ -28,7 +29,7 @@ final class CellWriter {
     private final Memtable memtable;
     private final NodeWriter nodes;
     private final Region region;
-    private final byte[] scratch = new byte[Record.MAX_HEADER_SIZE];
+    private final byte[] scratch = new byte[Math.max(Record.MAX_HEADER_SIZE, Overwrite.HEAD_BYTES)];
 
     CellWriter(Memtable memtable, NodeWriter nodes) {
         this.memtable = memtable;
@@ -81,8 +82,12 @@ final class CellWriter {
      */
     int unusedBytes(long cell) {
         int capacity = memtable.capacity(cell);
-        int size = memtable.isLarge(cell) ? region.getInt(cell + LARGE_SIZE) : memtable.smallSize(cell);
+        int size = sizeOf(cell);
         return size < capacity / 3 ? capacity - size : 0;
+    }
+
+    private int sizeOf(long cell) {
+        return memtable.isLarge(cell) ? region.getInt(cell + LARGE_SIZE) : memtable.smallSize(cell);
     }
 
     /** A free cell or a new one. {@link #endTaking} follows when it has its record. */
@@ -171,13 +176,15 @@ final class CellWriter {
         }
     }
 
-    /**
-     * Whether {@code incoming} takes the place of all that the cell holds, told from the versions alone, which siblings
-     * do not do.
-     */
+    /** Whether {@code incoming} takes the place of all that the cell holds, told from the versions alone. */
     boolean supersedes(Record incoming, long cell) {
         long record = memtable.recordAt(cell);
-        if (!incoming.hasValue() || incoming.isCausal() || region.getByte(record) != Record.KIND_REGISTER) {
+        if (incoming.isCausal()) {
+            int size = Math.min(Overwrite.HEAD_BYTES, sizeOf(cell));
+            region.read(record, scratch, 0, size);
+            return Overwrite.isTotal(incoming.causal(), scratch, size);
+        }
+        if (!incoming.hasValue() || region.getByte(record) != Record.KIND_REGISTER) {
             return false;
         }
         int flags = region.getByte(record + 1);

@@ -15,8 +15,10 @@ import io.ringtail.engine.memtable.Memtable.Outcome;
 import io.ringtail.engine.memtable.Memtable.Room;
 import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.Record;
+import io.ringtail.engine.record.Shortcut;
 import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.record.ValuePatch;
+import io.ringtail.engine.record.Witnesses;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -320,7 +322,7 @@ public final class MemtableWriter {
 
     private Outcome acceptAt(long node, Record incoming) {
         long cell = NodeIndex.bytes(region.getInt(node + NodeIndex.RECORD));
-        if (cells.supersedes(incoming, cell)) {
+        if (supersedes(incoming, node, cell)) {
             return store(node, cell, incoming) ? Outcome.MERGED : Outcome.NO_ROOM;
         }
         loadToMerge(node, cell, incoming);
@@ -359,11 +361,23 @@ public final class MemtableWriter {
     }
 
     private boolean mergeAt(long node, long cell, Record incoming) {
-        if (cells.supersedes(incoming, cell)) {
+        if (supersedes(incoming, node, cell)) {
             return store(node, cell, incoming);
         }
         loadToMerge(node, cell, incoming);
         return storeMerge(node, cell, incoming);
+    }
+
+    private boolean supersedes(Record incoming, long node, long cell) {
+        boolean supersedes = cells.supersedes(incoming, cell);
+        if (Witnesses.ARE_ON && supersedes && incoming.isCausal()) {
+            Record held = new Record();
+            memtable.load(node, held, ValuePart.ALL);
+            Shortcut.OVERWRITTEN_RECORD.check(
+                    !incoming.isHiddenBy(held) && new Record().copyOf(incoming).covers(held),
+                    () -> incoming + " replaces " + held);
+        }
+        return supersedes;
     }
 
     /**

@@ -92,6 +92,11 @@ public final class MemberKeys {
         return key.hasSubkey() && (isOfDelta(key) || (CollectionType.of(key.bytes()[key.subkeyOffset()]) instanceof CollectionType type && type.isTree()));
     }
 
+    /** Whether a key is that of an element of a large set or hash. */
+    public static boolean isOfElement(Key key) {
+        return key.hasSubkey() && !isOfTree(key);
+    }
+
     /** Of a member's key, the member's hash. */
     public static long hash(Key member) {
         return (long) LONG.get(member.bytes(), member.userKeyOffset() + member.userKeySize() + HASH_OFFSET);

@@ -64,6 +64,7 @@ final class ShortcutsTest {
             cluster.awaitSync();
             changeCollections(cluster, round);
             cluster.ask(0, "SADD picked a b c d e f");
+            cluster.ask(0, "HSET fields b " + round);
             cluster.ask(0, "MULTI", "SADD picked g" + round, "SPOP picked", "EXEC", "LRANGE list 0 -1");
             cluster.ask(0, "DEL set", "SADD set a", "SET key0 w");
             cluster.members.awaitCalm();
@@ -81,6 +82,25 @@ final class ShortcutsTest {
         cluster.ask(0, "HSET hash a " + round, "HSET hash b " + round, "HGET hash a", "HGETALL hash");
         cluster.ask(0, "EXPIRE hash " + (1000 + round), "HGET hash a");
         cluster.ask(0, "RPUSH list" + " element".repeat(5), "RPUSH list" + " element".repeat(5), "LLEN list");
+    }
+
+    /** The second change of the member is made of a staged record, so it does not count as whole. */
+    @Test
+    void replicasCopyAHeaderBesideAnElementThatTheyMerge() {
+        try (ScriptedCluster cluster = new ScriptedCluster()) {
+            cluster.join();
+            cluster.join();
+            cluster.ask(0, "SADD set a b c d e f");
+            cluster.awaitSync();
+            // The leader asks its followers once a second whether it may trust its store.
+            cluster.members.pass(3_000);
+            long copiesBefore = Shortcut.WHOLE_RECORD.witnessedCount();
+
+            cluster.ask(0, "MULTI", "SREM set a", "SADD set a", "EXEC");
+            cluster.members.awaitCalm();
+
+            assertThat(Shortcut.WHOLE_RECORD.witnessedCount() - copiesBefore).isGreaterThanOrEqualTo(3);
+        }
     }
 
     @Test
