@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -20,8 +21,9 @@ import java.util.function.BiPredicate;
  *
  * <p>It passes some entries from all over a table to {@link Purge}, as if the table were rewritten alone. A table never
  * changes, so one with few members is examined once; one with many is examined again and again, in turn. That costs at
- * most {@value #BLOCKS} blocks, whatever the size of the table. Nothing is kept on disk: after a start all tables are
- * examined anew.
+ * most {@value #BLOCKS} blocks, whatever the size of the table. While the store keeps its tables, only an expiry or a
+ * deletion in memory can be news, so each table rests between its turns. Nothing is kept on disk: after a start all
+ * tables are examined anew.
  *
  * <p>Made by the store. Confined to the thread that picks tables.
  */
@@ -31,10 +33,19 @@ public final class VoidMembers {
     /** A large member is long to read: one stands for all of its table, at one of so many looks. */
     private static final int LOOKS_PER_LARGE_MEMBER = 8;
 
+    /** A store looks about once a second. */
+    static final int RESTING_LOOKS = 16;
+
     private final long clockSkewMillis;
     private final Map<Long, Sample> samples = new HashMap<>();
     private final BiPredicate<Key, Record> voidsInMemory;
     private long looks;
+
+    private List<Long> fileIds = List.of();
+
+    /** No table rests that has not been examined since this look. */
+    private long staleThroughLook;
+
     private boolean awaitsFlush;
 
     /**
@@ -77,9 +88,15 @@ public final class VoidMembers {
      * @return whether it was found to be worth more than was known of it
      */
     public boolean look(List<Sstable> tables, Horizon horizon) throws IOException {
-        samples.keySet().retainAll(tables.stream().map(Sstable::fileId).toList());
+        List<Long> liveIds = tables.stream().map(Sstable::fileId).toList();
+        if (!liveIds.equals(fileIds)) {
+            fileIds = liveIds;
+            samples.keySet().retainAll(new HashSet<>(liveIds));
+            staleThroughLook = looks;
+        }
+        looks++;
         Sstable next = null;
-        long nextLook = Long.MAX_VALUE;
+        long nextLook = Math.max(staleThroughLook, looks - RESTING_LOOKS) + 1;
         for (Sstable table : tables) {
             if (table.damage() != null) {
                 continue;
@@ -96,6 +113,7 @@ public final class VoidMembers {
 
     /** Looks into all tables that may matter; whether any was found to be worth more than was known of it. */
     public boolean lookIntoAll(List<Sstable> tables, Horizon horizon) throws IOException {
+        staleThroughLook = looks;
         boolean found = false;
         for (int i = 0; i < tables.size(); i++) {
             found |= look(tables, horizon);
@@ -107,7 +125,7 @@ public final class VoidMembers {
     public void done(CompactionResult result) {
         long expected = result.task().inputs().stream().mapToLong(TableInfo::voidMembers).sum();
         if (2 * (result.entriesRead() - result.entriesWritten()) < expected) {
-            result.outputs().forEach(output -> samples.put(output.fileId(), new Sample(1, 0, 0, ++looks, 0)));
+            result.outputs().forEach(output -> samples.put(output.fileId(), new Sample(1, 0, 0, looks, 0)));
         }
     }
 
@@ -148,7 +166,7 @@ public final class VoidMembers {
             throw e.getCause();
         }
         awaitsFlush |= tally.voidInMemory * CompactionPicker.REWRITTEN_PER_GARBAGE >= tally.entries;
-        return new Sample(tally.entries, tally.members, tally.voided, ++looks, times);
+        return new Sample(tally.entries, tally.members, tally.voided, looks, times);
     }
 
     /** A {@link Sample} while it is taken. */

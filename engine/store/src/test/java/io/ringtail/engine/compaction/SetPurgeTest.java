@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -292,6 +293,27 @@ class SetPurgeTest {
         merge(TombstoneRule.KEEP, 1000, members);
         assertThat(pick(found)).as("never twice for the same").isEmpty();
         assertThat(tables.tables).contains(deletion);
+    }
+
+    @Test
+    void aTableRestsBetweenItsTurnsUntilTheTablesChange() throws IOException {
+        AtomicBoolean isDeleted = new AtomicBoolean();
+        VoidMembers found = new VoidMembers(OPTIONS, (_, _) -> isDeleted.get());
+        Horizon horizon = horizon(1000, TombstoneRule.KEEP);
+        Record header = withMembers(new Record(), 10, 1, true);
+        memtable.put(header(), header);
+        flushMembers(10, 1);
+        assertThat(found.look(tables.tables, horizon)).isFalse();
+
+        isDeleted.set(true);
+        for (int look = 1; look <= VoidMembers.RESTING_LOOKS; look++) {
+            assertThat(found.look(tables.tables, horizon)).isFalse();
+            assertThat(found.takeAwaitsFlush()).as("look %d", look).isEqualTo(look == VoidMembers.RESTING_LOOKS);
+        }
+        flush(header(), deleted(header, 20, 2));
+
+        assertThat(found.look(tables.tables, horizon)).as("the new table").isFalse();
+        assertThat(found.look(tables.tables, horizon)).isTrue();
     }
 
     @Test
