@@ -77,6 +77,14 @@ public abstract class DeferredChange {
         return isDirty() && marked == kept[Savepoint.COMMIT.ordinal()];
     }
 
+    /**
+     * Whether it is dirty, and has its marked state at every savepoint. Savepoints then change nothing of it: what a
+     * command has changed without marking it is taken back before its next use.
+     */
+    final boolean isAtRest() {
+        return isDirty() && kept[0] == marked && kept[1] == marked && kept[2] == marked;
+    }
+
     final void mark() {
         marked = nameState();
     }

@@ -2,6 +2,7 @@ package io.ringtail.cluster.view;
 
 import io.ringtail.engine.record.Key;
 import java.util.ArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -94,17 +95,24 @@ final class DeferredChanges {
     }
 
     void keep(Savepoint savepoint) {
-        for (int i = 0; i < changes.size(); i++) {
-            changes.get(i).keep(savepoint);
-        }
-        removeIdle();
+        forEachInMotion(DeferredChange::keep, savepoint);
     }
 
     void rollBack(Savepoint savepoint) {
-        for (int i = 0; i < changes.size(); i++) {
-            changes.get(i).rollBack(savepoint);
+        forEachInMotion(DeferredChange::rollBack, savepoint);
+    }
+
+    /** In a pipeline over many keys, nearly all changes are of commands that have committed long ago. */
+    private void forEachInMotion(BiConsumer<DeferredChange, Savepoint> step, Savepoint savepoint) {
+        for (int i = changes.size() - 1; i >= 0; i--) {
+            DeferredChange change = changes.get(i);
+            if (!change.isAtRest()) {
+                step.accept(change, savepoint);
+                if (change.isIdle()) {
+                    changes.remove(i);
+                }
+            }
         }
-        removeIdle();
     }
 
     /** Forgets all changes, saved or not. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.ringtail.cluster.collection.OpenCollection;
+import io.ringtail.cluster.collection.OpenTree;
 import io.ringtail.cluster.execution.Execution;
 import io.ringtail.cluster.execution.LocalCoordinator;
 import io.ringtail.cluster.replica.NodeClock;
@@ -17,6 +19,7 @@ import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.Stripes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.protocol.Request;
+import io.ringtail.server.collection.OpenList;
 import io.ringtail.server.session.WatchedKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -219,6 +222,25 @@ class GroupedChangesTest {
         assertThat(execution.exit()).isTrue();
         assertThat(written).containsExactly("l");
         tester.expect("LRANGE l 0 -1", "[\"b\"]");
+    }
+
+    @Test
+    void theNextCommandTakesBackWhatAFailedOneHasLeftInAnOpenTree() throws IOException {
+        execution.enter(Stripes.ALL);
+        execution.admit(false);
+        handle("RPUSH l a");
+        execution.commit();
+        execution.next();
+
+        execution.admit(false);
+        OpenList list = tester.call.trees().list();
+        assertThat(list.open(new Key().set(0, new byte[] {'l'}), OpenTree.Purpose.CHANGE))
+                .isEqualTo(OpenCollection.Found.COLLECTION);
+        list.push(false, new byte[] {'b'}, 0, 1);
+        execution.next();
+
+        assertThat(handle("LRANGE l 0 -1")).isEqualTo("[\"a\"]");
+        execution.exit();
     }
 
     @Test
