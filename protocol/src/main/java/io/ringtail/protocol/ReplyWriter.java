@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,18 @@ public final class ReplyWriter {
 
     private static final int MIN_BYTES = 512;
     private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    /** Of a bulk string of up to eight bytes, with its two lines. */
-    private static final int WORD_BULK_BYTES_MAX = 14;
+
+    /** A bulk string of up to so many bytes is copied word by word. */
+    private static final int SHORT_BYTES_MAX = 32;
+
+    /** Of such a string with its two lines. */
+    private static final int SHORT_BULK_BYTES_MAX = SHORT_BYTES_MAX + 7;
+
+    /** By size, the first line of a short bulk string, as a word. */
+    private static final long[] SHORT_BULK_LINES = IntStream.rangeClosed(0, SHORT_BYTES_MAX)
+            .mapToLong(size -> (long) LONG.get(Arrays.copyOf(ascii("$" + size + "\r\n"), Long.BYTES), 0))
+            .toArray();
 
     private static final byte[] EMPTY = new byte[0];
 
@@ -136,22 +145,31 @@ public final class ReplyWriter {
     }
 
     public void bulk(byte[] source, int offset, int size) {
-        boolean isWord = size <= Long.BYTES && offset <= source.length - Long.BYTES;
-        if (isWord && array.length - this.size >= WORD_BULK_BYTES_MAX) {
-            wordBulk((long) LONG.get(source, offset), size);
+        boolean isShort = size <= SHORT_BYTES_MAX && offset <= source.length - Long.BYTES;
+        if (isShort && array.length - this.size >= SHORT_BULK_BYTES_MAX) {
+            shortBulk(source, offset, size);
         } else {
             header('$', size);
             payload(source, offset, size);
         }
     }
 
-    /** A copy of a few bytes would cost a call. The line's end goes over the rest of the word. */
-    private void wordBulk(long word, int bytes) {
+    /**
+     * A copy of a few bytes would cost a call. The words overlap where the size is no multiple of theirs, and the
+     * line's end goes over the rest of a sole word.
+     */
+    private void shortBulk(byte[] source, int offset, int bytes) {
         byte[] array = this.array;
-        int at = size;
-        INT.set(array, at, '$' | ('0' + bytes) << 8 | '\r' << 16 | '\n' << 24);
-        LONG.set(array, at + Integer.BYTES, word);
-        at += Integer.BYTES + bytes;
+        LONG.set(array, size, SHORT_BULK_LINES[bytes]);
+        int at = size + (bytes < 10 ? 4 : 5);
+        int last = Math.max(0, bytes - Long.BYTES);
+        LONG.set(array, at, (long) LONG.get(source, offset));
+        LONG.set(array, at + last, (long) LONG.get(source, offset + last));
+        if (last > Long.BYTES) {
+            LONG.set(array, at + Long.BYTES, (long) LONG.get(source, offset + Long.BYTES));
+            LONG.set(array, at + last - Long.BYTES, (long) LONG.get(source, offset + last - Long.BYTES));
+        }
+        at += bytes;
         array[at] = '\r';
         array[at + 1] = '\n';
         size = at + 2;

@@ -31,10 +31,10 @@ class ReplyWriterTest {
 
     @Test
     void shortStringsAreWrittenWhereverTheyLie() {
-        String text = "abcdefghijklmnopqrst";
+        String text = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQR";
         ReplyWriter writer = new ReplyWriter();
         StringBuilder expected = new StringBuilder();
-        for (int size = 0; size <= 10; size++) {
+        for (int size = 0; size <= 34; size++) {
             for (int offset = 0; offset + size <= text.length(); offset++) {
                 writer.bulk(Wire.bytes(text), offset, size);
                 expected.append('$').append(size).append("\r\n").append(text, offset, offset + size).append("\r\n");

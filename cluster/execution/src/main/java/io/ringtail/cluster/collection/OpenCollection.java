@@ -294,7 +294,15 @@ public final class OpenCollection {
             }
             return;
         }
-        visitAll(elements.members(key, header, 0), visitor);
+        if (!(packed() instanceof SortedElements all)) {
+            visitAll(elements.records(key, header, 0), visitor);
+            return;
+        }
+        while (all.next()) {
+            endMillis = all.endMillis();
+            visitor.element(
+                    all.array(), all.nameOffset(), all.nameSize(), all.array(), all.valueOffset(), all.valueSize());
+        }
     }
 
     private void visitAll(PausingCursor cursor, Visitor visitor) {

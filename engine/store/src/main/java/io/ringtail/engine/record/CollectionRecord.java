@@ -65,6 +65,10 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
                 && state().goesOnAsItIs(hlc, actor, changes.type().id(), seen, nowMillis)
                 && splice(hlc, actor, changes, seen, nowMillis);
         if (!isSpliced) {
+            if (causal && begins && seen.members.isSameAs(state().context.members)) {
+                // The change makes all elements void, so they need not be decoded.
+                state().packed.clear();
+            }
             causalState()
                     .changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
             state().elements().apply(hlc, actor, changes, seen, nowMillis, true);

@@ -136,7 +136,7 @@ public final class ElementChanges {
     /** {@link #put} of copies of a new name and its value, for a collection that begins. */
     public void putCopy(byte[] name, int nameOffset, int nameSize, byte[] value, int offset, int size, long endMillis) {
         byte[] both = Arrays.copyOfRange(name, nameOffset, nameOffset + nameSize + size);
-        System.arraycopy(value, offset, both, nameSize, size);
+        ShortBytes.copy(value, offset, both, nameSize, size);
         next(Kind.PUT, both, 0, nameSize, false).value(both, nameSize, size).endMillis = endMillis;
         bytes += size;
         added++;

@@ -179,7 +179,7 @@ final class ElementsFormat {
         if (!values) {
             return at;
         }
-        System.arraycopy(array, from, target, at, size);
+        ShortBytes.copy(array, from, target, at, size);
         return at + size;
     }
 

@@ -96,13 +96,13 @@ public final class Key {
         int end = of.userKeyOffset + of.userKeySize;
         int nameAt = end + 1 + Long.BYTES;
         ensureCapacity(nameAt + length);
-        System.arraycopy(of.bytes, 0, bytes, 0, end);
+        ShortBytes.copy(of.bytes, 0, bytes, 0, end);
         token = of.token;
         userKeyOffset = of.userKeyOffset;
         userKeySize = of.userKeySize;
         bytes[end] = (byte) type;
         LONG.set(bytes, end + 1, place);
-        System.arraycopy(name, offset, bytes, nameAt, length);
+        ShortBytes.copy(name, offset, bytes, nameAt, length);
         size = nameAt + length;
         return this;
     }

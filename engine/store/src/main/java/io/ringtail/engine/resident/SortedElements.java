@@ -62,14 +62,14 @@ public final class SortedElements {
             }
             long hash = MemberKeys.hash(each.nameArray(), each.nameOffset(), each.nameSize());
             // The index takes the place of the hash's last bits, so that plain numbers are sorted.
-            order[count] = ((hash ^ Long.MIN_VALUE) & ~(long) SIZE_MAX) | count;
+            order[count] = (hash & ~(long) SIZE_MAX) | count;
             addHead(added, hash, each.nameSize(), each.valueSize(), each.endMillis())
                     .add(each.nameArray(), each.nameOffset(), each.nameSize())
                     .add(each.valueArray(), each.valueOffset(), each.valueSize());
             addEnd(added, each.endMillis());
             starts[count + 1] = added.size();
         }
-        Arrays.sort(order, 0, count);
+        order = sorted(order, count);
         EntryBytes sorted = new EntryBytes(added.size());
         for (int i = 0; i < count; i++) {
             if (i > 0 && order[i] >>> Short.SIZE == order[i - 1] >>> Short.SIZE) {
@@ -79,6 +79,31 @@ public final class SortedElements {
             sorted.add(added.array(), starts[index], starts[index + 1] - starts[index]);
         }
         return new SortedElements(sorted.array(), 0, sorted.size(), count, OptionalLong.empty(), 0);
+    }
+
+    /** Hashes are spread evenly, so a counting sort by their first bits leaves little to an insertion sort. */
+    private static long[] sorted(long[] hashes, int count) {
+        int bits = Integer.SIZE - Integer.numberOfLeadingZeros(count | 1);
+        int[] starts = new int[(1 << bits) + 1];
+        for (int i = 0; i < count; i++) {
+            starts[(int) (hashes[i] >>> -bits) + 1]++;
+        }
+        for (int bucket = 1; bucket < starts.length; bucket++) {
+            starts[bucket] += starts[bucket - 1];
+        }
+        long[] sorted = new long[count];
+        for (int i = 0; i < count; i++) {
+            sorted[starts[(int) (hashes[i] >>> -bits)]++] = hashes[i];
+        }
+        for (int i = 1; i < count; i++) {
+            long hash = sorted[i];
+            int at = i;
+            for (; at > 0 && Long.compareUnsigned(sorted[at - 1], hash) > 0; at--) {
+                sorted[at] = sorted[at - 1];
+            }
+            sorted[at] = hash;
+        }
+        return sorted;
     }
 
     /** Whether an element is simple enough to be packed. Behind a sibling that expires, another one may show. */

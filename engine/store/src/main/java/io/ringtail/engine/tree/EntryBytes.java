@@ -1,5 +1,6 @@
 package io.ringtail.engine.tree;
 
+import io.ringtail.engine.record.ShortBytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -104,7 +105,7 @@ public final class EntryBytes {
 
     public EntryBytes add(byte[] source, int offset, int count) {
         makeRoom(count);
-        System.arraycopy(source, offset, array, size, count);
+        ShortBytes.copy(source, offset, array, size, count);
         size += count;
         return this;
     }

@@ -301,8 +301,12 @@ final class Run {
     /** Moves the entries from {@code first} on by so many places and bytes. */
     private void move(int first, int places, int shiftBytes) {
         makeRoom(shiftBytes, places);
-        System.arraycopy(bytes, starts[first], bytes, starts[first] + shiftBytes, size(first, count));
-        System.arraycopy(starts, first, starts, first + places, count + 1 - first);
+        if (first == count) {
+            starts[first + places] = starts[first];
+        } else {
+            System.arraycopy(bytes, starts[first], bytes, starts[first] + shiftBytes, size(first, count));
+            System.arraycopy(starts, first, starts, first + places, count + 1 - first);
+        }
         count += places;
         for (int i = first + places; i <= count; i++) {
             starts[i] += shiftBytes;

@@ -255,15 +255,19 @@ final class HyperLogLog {
         }
         bytes = Arrays.copyOf(bytes, DENSE_SIZE);
         bytes[ENCODING] = 0;
-        for (int i = 0, at = HEADER_SIZE; i < REGISTERS; i += 4, at += 3) {
-            int four = registers[i]
-                    | registers[i + 1] << BITS
-                    | registers[i + 2] << 2 * BITS
-                    | registers[i + 3] << 3 * BITS;
-            bytes[at] = (byte) four;
-            bytes[at + 1] = (byte) (four >> 8);
-            bytes[at + 2] = (byte) (four >> 16);
+        // Each word begins with the last two bytes of the one before.
+        long word = (long) LONG.get(bytes, HEADER_SIZE - Long.BYTES);
+        for (int i = 0; i < REGISTERS; i += Long.BYTES) {
+            word = packBytes((long) LONG.get(registers, i)) << Short.SIZE | word >>> Long.SIZE - Short.SIZE;
+            LONG.set(bytes, wordOffset(i), word);
         }
+    }
+
+    /** The inverse of {@link #spreadToBytes}. */
+    private static long packBytes(long spread) {
+        long pairs = (spread & 0x003F003F003F003FL) | (spread & 0x3F003F003F003F00L) >>> 2;
+        long halves = (pairs & 0x00000FFF00000FFFL) | (pairs & 0x0FFF00000FFF0000L) >>> 4;
+        return (halves & 0x0000000000FFFFFFL) | (halves & 0x00FFFFFF00000000L) >>> 8;
     }
 
     private byte @Nullable [] sparse(byte[] registers) {

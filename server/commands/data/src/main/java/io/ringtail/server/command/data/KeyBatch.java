@@ -1,6 +1,7 @@
 package io.ringtail.server.command.data;
 
 import io.ringtail.engine.record.Key;
+import io.ringtail.engine.record.ShortBytes;
 import io.ringtail.protocol.ReplyWriter;
 import io.ringtail.server.command.CommandFailure;
 import java.util.Arrays;
@@ -12,6 +13,8 @@ import java.util.Arrays;
 final class KeyBatch {
     /** Bytes of the keys that one reply takes; a scan in batches is for more. */
     static final int MAX_BYTES = 256 << 20;
+
+    private static final int QUICK_GROWTH_MAX = 4096;
 
     private final String instead;
     private byte[] bytes = new byte[256];
@@ -42,14 +45,19 @@ final class KeyBatch {
                     + " are too many for one reply; use " + instead);
         }
         if (size + keySize > bytes.length) {
-            bytes = Arrays.copyOf(bytes, (int) Math.min(MAX_BYTES, Math.max(size + keySize, 2L * bytes.length)));
+            bytes = Arrays.copyOf(bytes, (int) Math.min(MAX_BYTES, Math.max(size + keySize, grown(bytes.length))));
         }
         if (count == ends.length) {
-            ends = Arrays.copyOf(ends, 2 * count);
+            ends = Arrays.copyOf(ends, Math.toIntExact(grown(count)));
         }
-        System.arraycopy(source, offset, bytes, size, keySize);
+        ShortBytes.copy(source, offset, bytes, size, keySize);
         size += keySize;
         ends[count++] = size;
+    }
+
+    /** Most batches have a few keys or about a hundred, which two steps reach. */
+    private static long grown(int length) {
+        return (length < QUICK_GROWTH_MAX ? 4L : 2L) * length;
     }
 
     /** Bytes of all keys together. */

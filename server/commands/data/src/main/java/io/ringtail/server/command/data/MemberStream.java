@@ -5,6 +5,7 @@ import io.ringtail.engine.record.Key;
 import io.ringtail.engine.record.MemberKeys;
 import io.ringtail.engine.record.Record;
 import io.ringtail.engine.record.RecordCursor;
+import io.ringtail.engine.record.ShortBytes;
 import io.ringtail.engine.resident.SortedElements;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -58,9 +59,7 @@ abstract sealed class MemberStream implements AutoCloseable {
 
     final int compareTo(MemberStream other) {
         int order = Long.compareUnsigned(hash, other.hash);
-        return order != 0
-                ? order
-                : Arrays.compareUnsigned(array, offset, offset + size, other.array, other.offset, other.offset + other.size);
+        return order != 0 ? order : ShortBytes.compare(array, offset, size, other.array, other.offset, other.size);
     }
 
     @Override

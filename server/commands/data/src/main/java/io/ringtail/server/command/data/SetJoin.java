@@ -111,10 +111,10 @@ abstract sealed class SetJoin implements AutoCloseable {
             int agreed = 0;
             // The cursor that is behind moves on to the position of the one ahead, until all are at the same member.
             for (int i = 0, ahead = 0; at[ahead]; i = (i + 1) % sets.length) {
-                int order = at[i] ? sets[i].compareTo(sets[ahead]) : -1;
                 if (!at[i]) {
                     return null;
                 }
+                int order = i == ahead ? 0 : sets[i].compareTo(sets[ahead]);
                 if (order < 0) {
                     at[i] = sets[i].seek(sets[ahead]);
                     if (!at[i]) {

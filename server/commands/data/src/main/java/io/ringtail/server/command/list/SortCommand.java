@@ -15,6 +15,7 @@ import io.ringtail.engine.record.ValuePart;
 import io.ringtail.engine.tree.EntryBytes;
 import io.ringtail.engine.tree.EntrySorter;
 import io.ringtail.engine.tree.PrefixSort;
+import io.ringtail.engine.tree.Tree;
 import io.ringtail.protocol.Request;
 import io.ringtail.server.collection.OpenList;
 import io.ringtail.server.collection.OpenSortedSet;
@@ -27,9 +28,7 @@ import io.ringtail.server.command.Ranks;
 import io.ringtail.server.command.ScratchMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +38,10 @@ final class SortCommand {
             new CommandException("ERR One or more scores can't be converted into double");
     private static final byte[] NOTHING = {};
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Weighed(byte[] element, byte @Nullable [] text, double number) {}
+    /** The array is valid during the call. */
+    private interface Taker {
+        void take(byte[] array, int offset, int size);
+    }
 
     private final Call call;
     private final ScratchMemory memory;
@@ -117,11 +118,20 @@ final class SortCommand {
             storeAnyNumber();
             return;
         }
-        List<byte[]> elements = new ArrayList<>();
-        if (exists) {
-            forEachElement(element -> elements.add(memory.keep(element)));
+        if (!exists) {
+            answer(List.of());
+        } else if (sorts) {
+            answer(limited(sorted()));
+        } else {
+            answer(isSet ? limited(elements()) : elements());
         }
-        answer(sorts ? limited(sorted(elements)) : isSet ? limited(elements) : elements);
+    }
+
+    private List<byte[]> elements() {
+        List<byte[]> elements = new ArrayList<>();
+        forEachElement(
+                (array, offset, size) -> elements.add(memory.keep(Arrays.copyOfRange(array, offset, offset + size))));
+        return elements;
     }
 
     /** In the background a command has the locks of the keys that it names, and of no others. */
@@ -137,7 +147,10 @@ final class SortCommand {
         OpenList stored = call.otherTrees().list();
         try (ExternalSort sort = new ExternalSort(call.data().bulk().newSorter(sorts && descends))) {
             long[] place = {0};
-            forEachElement(element -> sort.add(element, sorts ? prefixOf(element) : place[0]++));
+            forEachElement((array, offset, size) -> {
+                byte[] element = Arrays.copyOfRange(array, offset, offset + size);
+                sort.add(element, sorts ? prefixOf(element) : place[0]++);
+            });
             boolean ignored = call.open(stored, destination, REPLACE);
             OpenList.Loader loader = stored.load();
             sort.drainTo(loader, sorts ? skipped : 0, sorts ? most : -1);
@@ -175,15 +188,14 @@ final class SortCommand {
     }
 
     /** Of the key whose header {@link Call#record} is. Of a tree that is not sorted, only those that are answered. */
-    private void forEachElement(Consumer<byte[]> taker) {
+    private void forEachElement(Taker taker) {
         CollectionType type = call.record().collectionType();
         if (type == CollectionType.SET) {
             boolean ignored = call.open(call.collection(), call.key(1), CollectionType.SET);
             if (mayLeave()) {
                 call.elements().maybeTakeLong(call.collection().header());
             }
-            call.collection().forEach((name, offset, size, _, _, _) ->
-                    taker.accept(Arrays.copyOfRange(name, offset, offset + size)));
+            call.collection().forEach((name, offset, size, _, _, _) -> taker.take(name, offset, size));
             return;
         }
         OpenList list = call.trees().list();
@@ -199,12 +211,21 @@ final class SortCommand {
         }
         for (long i = 0; i < ranks.count(); i++) {
             long rank = ranks.at(i, descends && !sorts);
-            taker.accept(type == CollectionType.LIST ? list.at(rank).value() : set.at(rank).member());
+            if (type == CollectionType.LIST) {
+                Tree entry = list.at(rank);
+                taker.take(entry.valueArray(), entry.valueOffset(), entry.valueSize());
+            } else {
+                taker.take(set.at(rank).memberArray(), set.memberOffset(), set.memberSize());
+            }
         }
     }
 
     private double numberOf(byte @Nullable [] text) {
-        double number = byText || text == null ? 0 : Doubles.parseLeniently(text, 0, text.length);
+        return text == null ? 0 : numberOf(text, 0, text.length);
+    }
+
+    private double numberOf(byte[] text, int offset, int size) {
+        double number = byText ? 0 : Doubles.parseLeniently(text, offset, size);
         if (Double.isNaN(number)) {
             throw NO_NUMBER;
         }
@@ -217,45 +238,24 @@ final class SortCommand {
     }
 
     /** Leaves out what lies behind the limit. */
-    private List<byte[]> sorted(List<byte[]> elements) {
-        List<byte @Nullable []> texts = weights.lookUp(call, elements, memory);
-        List<Weighed> all = new ArrayList<>(elements.size());
-        for (int i = 0; i < elements.size(); i++) {
-            all.add(new Weighed(elements.get(i), texts.get(i), numberOf(texts.get(i))));
-        }
-        Comparator<Weighed> order = byText
-                ? (a, b) -> Arrays.compareUnsigned(a.text, b.text)
-                : Comparator.comparingDouble(Weighed::number).thenComparing(Weighed::element, Arrays::compareUnsigned);
-        int count = (int) new Ranks(0, all.size()).limit(skipped, most, false).to();
-        return first(all, count, descends ? order.reversed() : order).stream().map(Weighed::element).toList();
-    }
-
-    /** Sorts only so many. What comes behind the last of those that are kept so far costs one comparison. */
-    private List<Weighed> first(List<Weighed> all, int count, Comparator<Weighed> order) {
-        List<Weighed> kept = new ArrayList<>();
-        Weighed bound = null;
-        for (Weighed each : all) {
-            if (bound == null || order.compare(each, bound) < 0) {
-                kept.add(each);
+    private List<byte[]> sorted() {
+        int count = (int) new Ranks(0, Integer.MAX_VALUE).limit(skipped, most, false).to();
+        SortSelection first = new SortSelection(count, byText, descends);
+        if (weights.namesKeys()) {
+            List<byte[]> elements = elements();
+            List<byte @Nullable []> texts = weights.lookUp(call, elements, memory);
+            for (int i = 0; i < elements.size(); i++) {
+                first.add(elements.get(i), texts.get(i), numberOf(texts.get(i)));
             }
-            if (kept.size() > 2L * count) {
-                PrefixSort.sort(kept, this::prefixOf, order);
-                bound = kept.get(count);
-                kept.subList(count, kept.size()).clear();
-            }
+        } else {
+            forEachElement(
+                    (array, offset, size) -> first.add(array, offset, size, numberOf(array, offset, size), memory));
         }
-        PrefixSort.sort(kept, this::prefixOf, order);
-        return kept.subList(0, count);
+        return first.sorted();
     }
 
     private long prefixOf(byte[] element) {
         return byText ? PrefixSort.prefixOf(element) : PrefixSort.prefixOf(numberOf(element));
-    }
-
-    private long prefixOf(Weighed each) {
-        byte[] text = each.text == null ? NOTHING : each.text;
-        long prefix = byText ? PrefixSort.prefixOf(text) : PrefixSort.prefixOf(each.number);
-        return descends ? ~prefix : prefix;
     }
 
     /**
