@@ -160,8 +160,7 @@ public final class ReplyWriter {
      */
     private void shortBulk(byte[] source, int offset, int bytes) {
         byte[] array = this.array;
-        LONG.set(array, size, SHORT_BULK_LINES[bytes]);
-        int at = size + (bytes < 10 ? 4 : 5);
+        int at = shortLine(bytes);
         int last = Math.max(0, bytes - Long.BYTES);
         LONG.set(array, at, (long) LONG.get(source, offset));
         LONG.set(array, at + last, (long) LONG.get(source, offset + last));
@@ -169,10 +168,7 @@ public final class ReplyWriter {
             LONG.set(array, at + Long.BYTES, (long) LONG.get(source, offset + Long.BYTES));
             LONG.set(array, at + last - Long.BYTES, (long) LONG.get(source, offset + last - Long.BYTES));
         }
-        at += bytes;
-        array[at] = '\r';
-        array[at + 1] = '\n';
-        size = at + 2;
+        endLine(at + bytes);
     }
 
     public void bulk(byte[] source) {
@@ -181,9 +177,42 @@ public final class ReplyWriter {
 
     /** A bulk string of the text's UTF-8 bytes. */
     public void bulk(String text) {
-        header('$', Utf8.bytes(text));
-        utf8(text);
-        crlf();
+        if (!maybeWriteAscii(text)) {
+            header('$', Utf8.bytes(text));
+            utf8(text);
+            crlf();
+        }
+    }
+
+    /** Names of fields, numbers and ids are short and plain, so one pass over their characters is enough. */
+    private boolean maybeWriteAscii(String text) {
+        int chars = text.length();
+        byte[] array = this.array;
+        if (chars > SHORT_BYTES_MAX || array.length - size < SHORT_BULK_BYTES_MAX) {
+            return false;
+        }
+        int at = shortLine(chars);
+        int allBits = 0;
+        for (int i = 0; i < chars; i++) {
+            allBits |= text.charAt(i);
+            array[at + i] = (byte) text.charAt(i);
+        }
+        if (allBits < 0x80) {
+            endLine(at + chars);
+        }
+        return allBits < 0x80;
+    }
+
+    /** Writes the first line of a short bulk string behind what is written. Returns where the string begins. */
+    private int shortLine(int bytes) {
+        LONG.set(array, size, SHORT_BULK_LINES[bytes]);
+        return size + (bytes < 10 ? 4 : 5);
+    }
+
+    private void endLine(int at) {
+        array[at] = '\r';
+        array[at + 1] = '\n';
+        size = at + 2;
     }
 
     /** A bulk string of the number's decimal digits. */
@@ -463,9 +492,7 @@ public final class ReplyWriter {
         } else {
             at = Decimal.write(value, array, at);
         }
-        array[at] = '\r';
-        array[at + 1] = '\n';
-        size = at + 2;
+        endLine(at);
     }
 
     private void payload(byte[] source, int offset, int bytes) {
@@ -475,13 +502,8 @@ public final class ReplyWriter {
             return;
         }
         makeRoom(bytes + 2L);
-        byte[] array = this.array;
-        int at = size;
-        System.arraycopy(source, offset, array, at, bytes);
-        at += bytes;
-        array[at] = '\r';
-        array[at + 1] = '\n';
-        size = at + 2;
+        System.arraycopy(source, offset, array, size, bytes);
+        endLine(size + bytes);
     }
 
     private void constant(byte[] reply) {
@@ -512,9 +534,7 @@ public final class ReplyWriter {
 
     private void crlf() {
         makeRoom(2);
-        array[size] = '\r';
-        array[size + 1] = '\n';
-        size += 2;
+        endLine(size);
     }
 
     private void makeRoom(long bytes) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,20 @@ class ReplyWriterTest {
             }
         }
         assertThat(Wire.drained(writer)).isEqualTo(expected.toString());
+    }
+
+    @Test
+    void shortTextsAreWrittenAsTheirBytesAre() {
+        ReplyWriter texts = new ReplyWriter();
+        ReplyWriter bytes = new ReplyWriter();
+        for (int size = 0; size <= 34; size++) {
+            for (String last : List.of("", "\u007f", "\u0080", "\u0141")) {
+                String text = "x".repeat(size) + last;
+                texts.bulk(text);
+                bytes.bulk(text.getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(Wire.drained(texts)).isEqualTo(Wire.drained(bytes));
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
  * a random pick copies a few kilobytes at any size. Guarded by the stripe of its owner, who frees it.
  */
 final class ElementBuckets {
-    private static final int BUCKET_BYTES = 2048;
+    private static final int BUCKET_BYTES = 1024;
     /** A collection that has grown so many times needs more buckets. */
     private static final int GROWTH_MAX = 8;
 

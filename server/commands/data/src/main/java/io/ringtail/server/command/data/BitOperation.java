@@ -11,6 +11,9 @@ import io.ringtail.server.command.Call;
 import io.ringtail.server.command.CommandException;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.KeyEvent;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -20,6 +23,7 @@ import java.util.Arrays;
 final class BitOperation {
     private static final int FIRST_SOURCE = 3;
     private static final Operator[] OPERATORS = Operator.values();
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     private enum Operator {
         AND,
@@ -37,6 +41,19 @@ final class BitOperation {
 
         boolean setsFirstApart() {
             return this == DIFF || this == DIFF1 || this == ANDOR;
+        }
+
+        /** @param later what the sources behind this one come to */
+        long apply(long later, long source) {
+            return switch (this) {
+                case AND, ANDOR -> later & source;
+                case OR -> later | source;
+                case XOR -> later ^ source;
+                case NOT -> ~source;
+                case DIFF -> source & ~later;
+                case DIFF1 -> later & ~source;
+                case ONE -> throw new IllegalStateException("it needs the bits that several sources have");
+            };
         }
     }
 
@@ -97,7 +114,6 @@ final class BitOperation {
         throw CommandException.SYNTAX;
     }
 
-    /** Each operator has a loop of its own, which the compiler can vectorize. */
     private void combine(Operator operator, int source) {
         Record record = call.record();
         int size = call.readString(call.key(source), record) ? record.valueSize() : 0;
@@ -105,40 +121,21 @@ final class BitOperation {
         byte[] into = result;
         byte[] array = record.valueArray();
         int offset = record.valueOffset();
-        switch (operator) {
-            case AND, ANDOR -> {
-                for (int k = 0; k < size; k++) {
-                    into[k] &= array[offset + k];
-                }
-                Arrays.fill(into, size, into.length, (byte) 0);
-            }
-            case OR -> {
-                for (int k = 0; k < size; k++) {
-                    into[k] |= array[offset + k];
-                }
-            }
-            case XOR -> {
-                for (int k = 0; k < size; k++) {
-                    into[k] ^= array[offset + k];
-                }
-            }
-            case NOT -> {
-                for (int k = 0; k < size; k++) {
-                    into[k] = (byte) ~array[offset + k];
-                }
-            }
-            case DIFF -> {
-                for (int k = 0; k < size; k++) {
-                    into[k] = (byte) (array[offset + k] & ~into[k]);
-                }
-                Arrays.fill(into, size, into.length, (byte) 0);
-            }
-            case DIFF1 -> {
-                for (int k = 0; k < size; k++) {
-                    into[k] = (byte) (into[k] & ~array[offset + k]);
-                }
-            }
-            case ONE -> keepSingleBits(array, offset, size);
+        if (operator == Operator.ONE) {
+            keepSingleBits(array, offset, size);
+            return;
+        }
+        // The compiler makes no vector instructions of a loop over two arrays that might be one.
+        int k = 0;
+        for (; k <= size - Long.BYTES; k += Long.BYTES) {
+            LONG.set(into, k, operator.apply((long) LONG.get(into, k), (long) LONG.get(array, offset + k)));
+        }
+        for (; k < size; k++) {
+            into[k] = (byte) operator.apply(into[k], array[offset + k]);
+        }
+        boolean doZerosClear = operator.apply(-1, 0) == 0;
+        if (doZerosClear) {
+            Arrays.fill(into, size, into.length, (byte) 0);
         }
     }
 

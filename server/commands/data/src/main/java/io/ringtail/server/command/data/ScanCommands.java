@@ -16,6 +16,8 @@ import io.ringtail.server.command.CommandFailure;
 import io.ringtail.server.command.CommandFlag;
 import io.ringtail.server.command.CommandTable;
 import io.ringtail.server.command.GlobPattern;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -224,21 +226,21 @@ final class ScanCommands {
     }
 
     private static void randomkey(Call call) {
-        KeyBatch found = new KeyBatch();
-        for (int i = 0; i < PLACES_TRIED && found.count() == 0; i++) {
+        List<byte[]> found = new ArrayList<>();
+        for (int i = 0; i < PLACES_TRIED && found.isEmpty(); i++) {
             gatherAround(call, CANDIDATES, PASSED_MIN, found);
         }
-        Key other = found.count() == 0 ? call.data().someKey(call.database()) : null;
+        Key other = found.isEmpty() ? call.data().someKey(call.database()) : null;
         if (other != null && AnsweredKeys.has(call, other)) {
-            found.add(other);
+            found.add(other.userKey());
         } else if (other != null) {
             // There are others, but perhaps none among those that this client is told of.
             gatherAround(call, 1, Integer.MAX_VALUE, found);
         }
-        if (found.count() == 0) {
+        if (found.isEmpty()) {
             call.reply().nullBulk();
         } else {
-            found.writeOneTo(call.reply(), ThreadLocalRandom.current().nextInt(found.count()));
+            call.reply().bulk(found.get(ThreadLocalRandom.current().nextInt(found.size())));
         }
     }
 
@@ -246,7 +248,7 @@ final class ScanCommands {
      * Gathers keys from a random place on, and behind the last key on from the first, until there are so many or so
      * many were passed over that are no more.
      */
-    private static void gatherAround(Call call, int wanted, int passedMax, KeyBatch into) {
+    private static void gatherAround(Call call, int wanted, int passedMax, List<byte[]> into) {
         long token = AnsweredKeys.randomToken(call);
         if (gather(call, token, LAST_TOKEN, wanted, passedMax, into) && token != 0) {
             boolean ignored = gather(call, 0, token - 1, wanted, passedMax, into);
@@ -254,14 +256,15 @@ final class ScanCommands {
     }
 
     /** Whether the stretch has come to its end first. */
-    private static boolean gather(Call call, long fromToken, long throughToken, int wanted, int passedMax, KeyBatch into) {
+    private static boolean gather(
+            Call call, long fromToken, long throughToken, int wanted, int passedMax, List<byte[]> into) {
         try (PausingCursor cursor = AnsweredKeys.scan(call, call.database(), fromToken, throughToken)) {
             cursor.pauseAfter(passedMax);
-            while (into.count() < wanted) {
+            while (into.size() < wanted) {
                 if (!cursor.next()) {
                     return !cursor.isPaused();
                 }
-                into.add(cursor.key());
+                into.add(cursor.key().userKey());
             }
             return false;
         }

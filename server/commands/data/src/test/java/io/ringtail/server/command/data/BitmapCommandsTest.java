@@ -3,8 +3,12 @@ package io.ringtail.server.command.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringtail.server.command.CommandTester;
+import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BitmapCommandsTest {
     private static final String SYNTAX = "-ERR syntax error";
@@ -121,6 +125,27 @@ class BitmapCommandsTest {
                 "GET a", "\"\u0000\u00f0\"",
                 "BITOP FOO d a", SYNTAX,
                 "BITOP NOT d a b", "-ERR BITOP NOT must be called with a single source key.");
+    }
+
+    /** Values of one byte take no word, so they show the plain result. */
+    @ParameterizedTest
+    @ValueSource(strings = {"AND", "OR", "XOR", "NOT", "DIFF", "DIFF1", "ANDOR", "ONE"})
+    void longValuesAreCombinedAsTheirBytesAre(String operator) {
+        List<String> values = List.of("the first of them all", "a second one", "and here comes the longest");
+        String sources = operator.equals("NOT") ? "a" : "a b c";
+        int size = values.get(operator.equals("NOT") ? 0 : 2).length();
+        tester.expect("MSET a \"%s\" b \"%s\" c \"%s\"".formatted(values.toArray()), "OK");
+        tester.expect("BITOP " + operator + " whole " + sources, ":" + size);
+
+        for (int at = 0; at < size; at++) {
+            for (int i = 0; i < values.size(); i++) {
+                int one = at < values.get(i).length() ? values.get(i).charAt(at) : 0;
+                String hex = HexFormat.of().toHexDigits((byte) one);
+                tester.expect("SET " + (char) ('a' + i) + " \"\\x" + hex + "\"", "OK");
+            }
+            tester.expect("BITOP " + operator + " part " + sources, ":1");
+            tester.expect("BITFIELD whole GET u8 #" + at, tester.run("BITFIELD part GET u8 0"));
+        }
     }
 
     @Test
