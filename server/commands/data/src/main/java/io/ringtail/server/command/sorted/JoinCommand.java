@@ -214,7 +214,6 @@ final class JoinCommand {
                 joined.add(named, score);
             }
         });
-        joined.endInput();
     }
 
     /** The taker gets each member with its score. The member is valid during the call. */

@@ -1,22 +1,19 @@
 package io.ringtail.server.command.sorted;
 
 import io.ringtail.engine.record.MemberKeys;
-import io.ringtail.engine.record.ShortBytes;
 import io.ringtail.engine.tree.PrefixSort;
 import io.ringtail.server.command.ScratchMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The members of a join so far, with their scores. They are kept in the order of their hashes, in which the inputs are
- * read too, so each input is merged in by one pass: a merge join. Made for one command; confined to its thread.
- */
+/** The members of a join so far, with their scores. Made for one command; confined to its thread. */
 final class JoinedMembers {
-    static final class Member {
+    /** Clients can choose names with one hash. A map stays fast with them because members are comparable. */
+    static final class Member implements Comparable<Member> {
         private static final byte[] NO_NAME = {};
 
         double score;
@@ -43,51 +40,41 @@ final class JoinedMembers {
             return array;
         }
 
-        private int compareHash(Member other) {
-            return Integer.compareUnsigned(hash, other.hash);
+        @Override
+        public int compareTo(Member other) {
+            return Arrays.compareUnsigned(
+                    array, offset, offset + size, other.array, other.offset, other.offset + other.size);
         }
 
-        private int compareName(Member other) {
-            return ShortBytes.compare(array, offset, size, other.array, other.offset, other.size);
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Member member && compareTo(member) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
         }
     }
 
-    private static final Comparator<Member> BY_HASH = (a, b) -> a.hash == b.hash ? a.compareName(b) : a.compareHash(b);
-
     private final ScratchMemory memory;
     private final List<Member> all;
-
-    /** Those of earlier inputs, which come first in {@link #all}. */
-    private int mergedCount;
-
-    /** Of the first member whose hash is not below the last that the input has named. */
-    private int position;
+    private final Map<Member, Member> byName;
 
     JoinedMembers(ScratchMemory memory, int expectedCount) {
         this.memory = memory;
         all = new ArrayList<>(expectedCount);
+        byName = HashMap.newHashMap(expectedCount);
     }
 
     List<Member> all() {
         return all;
     }
 
-    /** Finds a member among those of earlier inputs. The hashes that one input asks for must not descend. */
+    /** It may also find a member that is not {@linkplain #keep kept}. */
     @Nullable
     Member find(Member named) {
-        assert position == 0 || all.get(position - 1).compareHash(named) < 0;
-        while (position < mergedCount && all.get(position).compareHash(named) < 0) {
-            position++;
-        }
-        if (position == mergedCount || all.get(position).hash != named.hash) {
-            return null;
-        }
-        if (all.get(position).compareName(named) == 0) {
-            return all.get(position);
-        }
-        // Clients can choose many names with one hash.
-        int index = Collections.binarySearch(all.subList(0, mergedCount), named, BY_HASH);
-        return index < 0 ? null : all.get(index);
+        return byName.get(named);
     }
 
     /** Adds a copy of a member that it has not. */
@@ -96,25 +83,13 @@ final class JoinedMembers {
         Member added = new Member().set(named.hash, name, 0, name.length);
         added.score = score;
         all.add(added);
-    }
-
-    /** Follows the members that an input has added. */
-    void endInput() {
-        // The list has two runs, which the sort finds and merges.
-        all.sort(BY_HASH);
-        beginInput();
-    }
-
-    private void beginInput() {
-        mergedCount = all.size();
-        position = 0;
+        byName.put(added, added);
     }
 
     /** Keeps either the members that are found or the others. Afterwards none counts as found. */
     void keep(boolean found) {
         all.removeIf(member -> member.isFound != found);
         all.forEach(member -> member.isFound = false);
-        beginInput();
     }
 
     /** In the order of a sorted set, where both zeros are equal. */
@@ -122,7 +97,7 @@ final class JoinedMembers {
         PrefixSort.sort(
                 all,
                 member -> PrefixSort.prefixOf(member.score),
-                (a, b) -> a.score < b.score ? -1 : a.score > b.score ? 1 : a.compareName(b));
+                (a, b) -> a.score < b.score ? -1 : a.score > b.score ? 1 : a.compareTo(b));
         return all;
     }
 }
