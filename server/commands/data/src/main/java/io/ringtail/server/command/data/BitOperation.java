@@ -125,7 +125,7 @@ final class BitOperation {
             keepSingleBits(array, offset, size);
             return;
         }
-        // The compiler makes no vector instructions of a loop over two arrays that might be one.
+        // A word at a time is faster than what the compiler makes of a loop over the bytes.
         int k = 0;
         for (; k <= size - Long.BYTES; k += Long.BYTES) {
             LONG.set(into, k, operator.apply((long) LONG.get(into, k), (long) LONG.get(array, offset + k)));
