@@ -49,6 +49,11 @@ public record Peers(
         return versions.hasReached(ProtocolVersion.CHUNKS);
     }
 
+    /** Whether all members merge an element of a set or a hash, whatever its entry says of the records. */
+    public boolean mergeElements() {
+        return versions.hasReached(ProtocolVersion.MERGED_ELEMENTS);
+    }
+
     public boolean isReplicaOf(Ring ring, Key key) {
         return anyReplica(ring, key, id -> id == selfId);
     }

@@ -10,7 +10,6 @@ import io.ringtail.cluster.fetch.Peers;
 import io.ringtail.cluster.fetch.RunContext;
 import io.ringtail.cluster.flaw.Flaw;
 import io.ringtail.cluster.leader.Leaders;
-import io.ringtail.cluster.message.ProtocolVersion;
 import io.ringtail.cluster.quorum.Quorums;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.replication.Chunks;
@@ -372,7 +371,7 @@ public final class EntryCommit implements ChangeSink {
 
     /** Replicas merge such a record in any case, so it need not keep them from copying the header beside it. */
     private boolean isAlwaysMerged(Key key) {
-        return MemberKeys.isOfElement(key) && peers.versions().hasReached(ProtocolVersion.MERGED_ELEMENTS);
+        return MemberKeys.isOfElement(key) && peers.mergeElements();
     }
 
     private boolean isBorrowedBehind(Key key) {
