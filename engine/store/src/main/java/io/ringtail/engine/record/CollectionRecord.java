@@ -65,13 +65,7 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
                 && state().goesOnAsItIs(hlc, actor, changes.type().id(), seen, nowMillis)
                 && splice(hlc, actor, changes, seen, nowMillis);
         if (!isSpliced) {
-            if (causal && begins && seen.members.isSameAs(state().context.members)) {
-                // The change makes all elements void, so they need not be decoded.
-                state().packed.clear();
-            }
-            causalState()
-                    .changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
-            state().elements().apply(hlc, actor, changes, seen, nowMillis, true);
+            changeDecoded(hlc, actor, changes, seen, begins, nowMillis);
         } else if (shown == SHOWN_FOR_GOOD && showsCollection && !state().hasElementEnds()) {
             // A reader sees the same collection as before, in a later version.
             this.hlc = hlc;
@@ -82,8 +76,26 @@ public abstract sealed class CollectionRecord extends EncodedRecord permits Reco
         return settle();
     }
 
+    private void changeDecoded(
+            long hlc, long actor, ElementChanges changes, Context seen, boolean begins, long nowMillis) {
+        byte[] plain = null;
+        if (causal && begins && state().isPacked() && seen.members.isSameAs(state().context.members)) {
+            // The change makes all elements void, so they need not be decoded.
+            plain = Witnesses.ARE_ON
+                    ? HeaderWitness.changed(state(), hlc, actor, changes, seen, true, nowMillis)
+                    : null;
+            state().packed.clear();
+        }
+        causalState().changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
+        state().elements().apply(hlc, actor, changes, seen, nowMillis, true);
+        if (plain != null) {
+            HeaderWitness.checkOverwritten(state(), plain);
+        }
+    }
+
     private boolean splice(long hlc, long actor, ElementChanges changes, Context seen, long nowMillis) {
-        byte[] plain = Witnesses.ARE_ON ? HeaderWitness.changed(state(), hlc, actor, changes, seen, nowMillis) : null;
+        byte[] plain =
+                Witnesses.ARE_ON ? HeaderWitness.changed(state(), hlc, actor, changes, seen, false, nowMillis) : null;
         boolean isSpliced = room().splicer().change(state(), hlc, actor, changes);
         if (plain != null && isSpliced) {
             HeaderWitness.checkSpliced(state(), plain);

@@ -32,9 +32,10 @@ final class HeaderWitness {
                 () -> "it reads " + quick.context + " from " + plain);
     }
 
-    static byte[] changed(Causal header, long hlc, long actor, ElementChanges changes, Context seen, long nowMillis) {
+    static byte[] changed(
+            Causal header, long hlc, long actor, ElementChanges changes, Context seen, boolean begins, long nowMillis) {
         Causal plain = decode(header);
-        plain.changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, false, nowMillis);
+        plain.changeCollection(hlc, actor, changes.type().id(), changes.leavesAny(), seen, begins, nowMillis);
         plain.elements().apply(hlc, actor, changes, seen, nowMillis, true);
         return encode(plain);
     }
@@ -47,6 +48,11 @@ final class HeaderWitness {
 
     static void checkSpliced(Causal quick, byte[] plain) {
         Shortcut.SPLICED_HEADER.compareBytes(quick.packed.bytes, quick.packed.size, plain);
+    }
+
+    static void checkOverwritten(Causal quick, byte[] plain) {
+        byte[] bytes = encode(quick);
+        Shortcut.OVERWRITTEN_RECORD.compareBytes(bytes, bytes.length, plain);
     }
 
     private static byte[] encode(Causal header) {
