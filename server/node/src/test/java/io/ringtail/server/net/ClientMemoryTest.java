@@ -134,6 +134,8 @@ class ClientMemoryTest {
         int count = 1_200_000;
         try (TestServer server = server(64);
                 RawClient client = new RawClient(server.port)) {
+            // The store of this test reads each key through reflection, which takes seconds on an idle machine.
+            client.socket().setSoTimeout(100_000);
             client.send("*" + (1 + count) + "\r\n$6\r\nEXISTS\r\n" + "$1\r\na\r\n".repeat(count));
             assertThat(client.reply()).isEqualTo(":0");
         }
