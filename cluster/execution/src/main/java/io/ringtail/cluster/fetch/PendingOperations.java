@@ -209,6 +209,16 @@ public final class PendingOperations {
         return !shown.isEmpty() || (reads != null && !reads.isCancelled());
     }
 
+    /** The client is gone, so its reads are not repeated, and none of its jobs waits for them. */
+    public void abandonReads() {
+        for (ReadGroup each = shown.poll(); each != null; each = shown.poll()) {
+            each.abandon();
+        }
+        if (reads != null) {
+            reads.abandon();
+        }
+    }
+
     private void dropSettledReads() {
         ReadGroup oldest;
         while ((oldest = shown.peek()) != null && oldest.isSettled()) {

@@ -1,8 +1,10 @@
 package io.ringtail.cluster.quorum;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,14 @@ public final class ReadGroup {
         BEFORE_LOCK
     }
 
+    /** What has become of the doubtful reads. */
+    private enum Repetition {
+        DUE,
+        DONE,
+        /** Nobody is there to be told of any read. */
+        ABANDONED
+    }
+
     private int[] replyIndexes = new int[GROWTH];
     private long[] tokens = new long[GROWTH];
     private boolean[] doubtful = new boolean[GROWTH];
@@ -36,12 +46,13 @@ public final class ReadGroup {
     private int cancelledCount;
     private int pending;
     private int doubtfulCount;
-    private boolean repeated;
+    private Repetition repetition = Repetition.DUE;
     private boolean hasUnanswered;
     private boolean hasLate;
     private boolean isByStamps = true;
     private final Reader reader;
     private @Nullable Runnable whenDone;
+    private @Nullable List<Runnable> whenSettled;
 
     /** For reads that go to a quorum if they are doubtful. */
     public ReadGroup() {
@@ -71,7 +82,7 @@ public final class ReadGroup {
     }
 
     /** Adds a read; its number in the group. */
-    int add(int replyIndex, long token, int confirmations) {
+    public int add(int replyIndex, long token, int confirmations) {
         if (count == tokens.length) {
             replyIndexes = Arrays.copyOf(replyIndexes, GROWTH * count);
             tokens = Arrays.copyOf(tokens, GROWTH * count);
@@ -142,6 +153,15 @@ public final class ReadGroup {
         if (pending == 0 && listener != null) {
             whenDone = null;
             listener.run();
+        }
+        maybeTellSettled();
+    }
+
+    private void maybeTellSettled() {
+        List<Runnable> listeners = whenSettled;
+        if (listeners != null && isSettled()) {
+            whenSettled = null;
+            listeners.forEach(Runnable::run);
         }
     }
 
@@ -220,12 +240,29 @@ public final class ReadGroup {
 
     /** Those that were doubtful have been read again. */
     public void repeated() {
-        repeated = true;
+        repetition = repetition == Repetition.DUE ? Repetition.DONE : repetition;
+        maybeTellSettled();
+    }
+
+    /** The client is gone. That settles the group, whatever the replicas answer. */
+    public void abandon() {
+        repetition = Repetition.ABANDONED;
+        maybeTellSettled();
     }
 
     /** Whether nothing can become of the replies any more but what they are. */
     public boolean isSettled() {
-        return pending == 0 && (doubtfulCount == 0 || repeated);
+        return switch (repetition) {
+            case DUE -> pending == 0 && doubtfulCount == 0;
+            case DONE -> pending == 0;
+            case ABANDONED -> true;
+        };
+    }
+
+    /** Has {@code listener} called once the group is settled; not called when that is so already. */
+    public void whenSettled(Runnable listener) {
+        whenSettled = whenSettled == null ? new ArrayList<>(2) : whenSettled;
+        whenSettled.add(listener);
     }
 
     /** Whether one of the reads is of a key with that token. */

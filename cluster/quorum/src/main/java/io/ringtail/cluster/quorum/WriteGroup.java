@@ -27,7 +27,7 @@ public final class WriteGroup {
     private int pending;
     private @Nullable List<Runnable> beforeDone;
     private @Nullable Runnable whenDone;
-    private @Nullable Runnable alsoWhenDone;
+    private @Nullable List<Runnable> alsoWhenDone;
     private @Nullable List<FailedWrite> failures;
     private List<AnswerAhead> answersAhead = List.of();
 
@@ -123,14 +123,14 @@ public final class WriteGroup {
             return;
         }
         Runnable first = whenDone;
-        Runnable second = alsoWhenDone;
+        List<Runnable> others = alsoWhenDone;
         whenDone = null;
         alsoWhenDone = null;
         if (first != null) {
             first.run();
         }
-        if (second != null) {
-            second.run();
+        if (others != null) {
+            others.forEach(Runnable::run);
         }
     }
 
@@ -170,15 +170,11 @@ public final class WriteGroup {
 
     /** Has {@code listener} told when all have ended; not called when that is so already. */
     public void whenDone(Runnable listener) {
-        Runnable known = whenDone;
-        if (known == null) {
+        if (whenDone == null) {
             whenDone = listener;
         } else {
-            Runnable other = alsoWhenDone;
-            alsoWhenDone = other == null ? listener : () -> {
-                other.run();
-                listener.run();
-            };
+            alsoWhenDone = alsoWhenDone == null ? new ArrayList<>(2) : alsoWhenDone;
+            alsoWhenDone.add(listener);
         }
     }
 

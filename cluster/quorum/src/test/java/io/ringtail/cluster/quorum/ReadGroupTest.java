@@ -2,6 +2,8 @@ package io.ringtail.cluster.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReadGroupTest {
@@ -28,5 +30,44 @@ class ReadGroupTest {
 
         assertThat(earlier.doubtfulReplies()).hasToString("{1, 2, 3}");
         assertThat(later.doubtfulReplies()).hasToString("{1, 3}");
+    }
+
+    @Test
+    void listenersAreToldOnceWhenTheLastReadIsConfirmed() {
+        ReadGroup group = of(new long[] {1}, new long[] {2});
+        List<String> told = new ArrayList<>();
+        group.whenSettled(() -> told.add("first"));
+        group.whenSettled(() -> told.add("second"));
+
+        group.confirmed(1);
+        assertThat(told).isEmpty();
+        group.confirmed(1);
+        assertThat(told).containsExactly("first", "second");
+        group.repeated();
+        assertThat(told).hasSize(2);
+    }
+
+    @Test
+    void aDoubtfulReadSettlesOnlyWhenItIsRepeated() {
+        ReadGroup group = of(new long[] {1});
+        List<Boolean> told = new ArrayList<>();
+        group.whenSettled(() -> told.add(group.isSettled()));
+
+        group.doubted(0);
+        assertThat(told).isEmpty();
+        group.repeated();
+
+        assertThat(told).containsExactly(true);
+    }
+
+    @Test
+    void anAbandonedGroupStaysSettled() {
+        ReadGroup group = of(new long[] {1}, new long[] {2});
+
+        group.abandon();
+        group.doubted(0);
+        group.repeated();
+
+        assertThat(group.isSettled()).isTrue();
     }
 }

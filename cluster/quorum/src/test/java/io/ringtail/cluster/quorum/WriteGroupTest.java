@@ -28,6 +28,19 @@ class WriteGroupTest {
     }
 
     @Test
+    void allListenersAreToldOnceInTheirOrder() {
+        List<String> listeners = List.of("replies", "first lane", "second lane");
+        group.began();
+        listeners.forEach(name -> group.whenDone(() -> happened.add(name)));
+
+        group.ended();
+        group.began();
+        group.ended();
+
+        assertThat(happened).isEqualTo(listeners);
+    }
+
+    @Test
     void aStepOfAGroupThatIsDoneRunsAtOnce() {
         group.beforeDone(() -> happened.add("step"));
         assertThat(happened).containsExactly("step");

@@ -63,7 +63,6 @@ final class Lanes {
         boolean takesReplies();
     }
 
-    final DeferredLanes deferred;
 
     private final JobLoop loop;
     private final ClientState client;
@@ -85,13 +84,6 @@ final class Lanes {
         this.client = client;
         this.listener = listener;
         window = new ReadWindow(loop.turns());
-        deferred = new DeferredLanes(loop.turns());
-    }
-
-    /** Reads or writes that the pipeline has made by itself have ended. */
-    void heldChanged() {
-        deferred.look();
-        listener.lanesChanged();
     }
 
     boolean isEmpty() {
@@ -249,9 +241,10 @@ final class Lanes {
                 first.answerNothing();
                 answerFirst();
                 goOn();
-            } else if (!deferred.haveEnded(entries.element().awaited)) {
+            } else if (!entries.element().awaited.haveEnded()) {
+                // As EXPIRE behind a SET: the lane waits, and the pipeline goes on.
                 entries.forEach(entry -> entry.routed = null);
-                deferred.await(entries.element().awaited, send);
+                entries.element().awaited.whenOneEnds(() -> loop.turns().beforeTurnEnds(send));
             } else if (!listener.takesReplies()) {
                 sendLater();
             } else if (entries.element().isForeignRead && !window.admits(entries.element().number)) {
@@ -285,7 +278,7 @@ final class Lanes {
         private void submitPlainWrites() {
             runAside(entries.stream()
                     .takeWhile(entry ->
-                            entry.job.findings().has(Finding.AWAITS_SUBMISSION) && deferred.haveEnded(entry.awaited))
+                            entry.job.findings().has(Finding.AWAITS_SUBMISSION) && entry.awaited.haveEnded())
                     .map(entry -> entry.job.again())
                     .toList());
         }
@@ -298,7 +291,7 @@ final class Lanes {
             boolean takesMore = true;
             Way way = to.way();
             for (Entry entry : entries) {
-                takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX && deferred.haveEnded(entry.awaited);
+                takesMore &= jobs.size() < jobsMax && batchBytes < BATCH_BYTES_MAX && entry.awaited.haveEnded();
                 if (takesMore && !jobs.isEmpty()) {
                     Destination its = entry.job.isCancelled() ? null : destination(entry);
                     Way shared = its == null || isSubmitted(entry.job, its) ? null : its.wayInBatch(to, way);

@@ -67,7 +67,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         this.memory = memory;
         writer = new ReplyWriter(memory);
         lanes = new Lanes(loop, client, this);
-        replies = new ClientReplies(loop.delegates(), session, client, writer, lanes::heldChanged);
+        replies = new ClientReplies(loop.delegates(), session, client, writer, this::lanesChanged);
         blocked = new BlockedHead(loop, lanes, replies);
     }
 
@@ -465,7 +465,7 @@ public final class Pipeline implements Job.Host, Lanes.Listener, Delegates.Worke
         isClosed = true;
         blocked.leave();
         replies.drop();
-        lanes.deferred.ignoreReads();
+        client.pending.abandonReads();
         if (state() != Stage.ON_WORKER) {
             release();
         }

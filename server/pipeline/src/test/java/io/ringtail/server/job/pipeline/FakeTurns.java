@@ -24,6 +24,10 @@ final class FakeTurns implements Turns {
         return hasSteps;
     }
 
+    boolean hasTimers() {
+        return !timers.isEmpty();
+    }
+
     void passMillisecond() {
         nowMillis++;
         timers.stream().filter(timer -> timer.dueMillis <= nowMillis).forEach(timer -> steps.add(timer.step));

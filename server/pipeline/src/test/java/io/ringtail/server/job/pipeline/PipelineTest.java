@@ -7,7 +7,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringtail.cluster.fetch.ClientState;
 import io.ringtail.cluster.fetch.EarlierOperations;
+import io.ringtail.cluster.fetch.PendingOperations;
 import io.ringtail.cluster.memory.MemoryBudget;
+import io.ringtail.cluster.quorum.ReadGroup;
 import io.ringtail.cluster.quorum.WriteGroup;
 import io.ringtail.cluster.route.Places;
 import io.ringtail.protocol.BufferMemory;
@@ -337,12 +339,49 @@ class PipelineTest {
         turns.passMillisecond();
         settle();
         assertThat(underWay()).isEmpty();
+        assertThat(turns.hasTimers()).as("the loop may sleep meanwhile").isFalse();
 
         set.ended();
-        turns.passMillisecond();
         settle();
 
-        assertThat(underWay()).isEqualTo("incr 2;incr 2 / incr 1");
+        assertThat(underWay().split(" / ")).containsExactlyInAnyOrder("incr 2;incr 2", "incr 1");
+        answerAll();
+    }
+
+    @Test
+    void aJobWaitsForEachOfSeveralEarlierWrites() {
+        List<WriteGroup> sets = List.of(new WriteGroup(), new WriteGroup(), new WriteGroup());
+        sets.forEach(WriteGroup::began);
+        executor.awaited = new EarlierOperations(sets, List.of());
+        send("incr 1");
+
+        for (int index : new int[] {0, 2, 1}) {
+            assertThat(underWay()).isEmpty();
+            sets.get(index).ended();
+            settle();
+        }
+
+        assertThat(underWay()).isEqualTo("incr 1");
+        answerAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobNoLongerWaitsForTheReadsOfAClientThatIsGone(boolean isOfEarlierTurn) {
+        PendingOperations pending = session.state().pending;
+        ReadGroup reads = pending.reads();
+        int ignored = reads.add(0, 1, 1);
+        executor.awaited = pending.soFar();
+        if (isOfEarlierTurn) {
+            assertThat(pending.takeReads()).isSameAs(reads);
+        }
+        send("incr 1");
+        assertThat(underWay()).isEmpty();
+
+        pipeline.close();
+        settle();
+
+        assertThat(underWay()).isEqualTo("incr 1");
         answerAll();
     }
 
