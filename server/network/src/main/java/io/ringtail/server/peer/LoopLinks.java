@@ -164,11 +164,11 @@ public final class LoopLinks implements Transport {
         endTurn(false);
     }
 
-    /** @param isBrief whether the turn was so brief that its messages may leave with those of the next one */
-    public void endTurn(boolean isBrief) {
+    /** @param isUnhurried whether the turn's messages may leave with those of the next one */
+    public void endTurn(boolean isUnhurried) {
         runLastSteps();
         inTurn = false;
-        boolean mayLinger = isBrief && !eventLoop().isShuttingDown();
+        boolean mayLinger = isUnhurried && !eventLoop().isShuttingDown();
         int queued = 0;
         for (int i = 0; i < atTurnEnd.size(); i++) {
             mayLinger &= atTurnEnd.get(i).hasRoomForMore();

@@ -24,8 +24,8 @@ record ClusterLoopData(DataLoop data, LoopLinks peers) implements LoopData {
     }
 
     @Override
-    public void flush(boolean isBrief) {
-        peers.endTurn(isBrief);
+    public void flush(boolean mayLinger) {
+        peers.endTurn(mayLinger);
     }
 
     @Override

@@ -29,6 +29,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The turns of one event loop.
@@ -38,9 +40,7 @@ import org.jspecify.annotations.Nullable;
  * in one write. So with a thousand clients the log is appended to once and not a thousand times, and no client is told
  * of a write that the log has not taken.
  *
- * <p>A turn that has served clients and has only little for other nodes takes further iterations while
- * these bring more clients. They wait for nothing: a message costs the nodes much more than a request in it, and while
- * the first requests were run others came.
+ * <p>A turn that has only little for other nodes may take {@linkplain FurtherLooks further iterations}.
  *
  * <p>A turn {@linkplain #isOver is over} after about two milliseconds. A connection with more requests then goes on in
  * the {@link Backlog}. A node alone also sends the replies that it has before it serves the next connection.
@@ -51,15 +51,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the event loop, except {@link #durable}.
  */
-final class LoopTurns implements Turns, CurrentTurn, Timers {
+final class LoopTurns implements Turns, CurrentTurn, Timers, FurtherLooks.Turn {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopTurns.class);
+
     /** Turns whose replies wait for the disk before connections are no longer read. */
     private static final int MAX_HELD_TURNS = 1024;
 
     /** So many batches and groups are worth their messages. */
     private static final int FEW_STEPS = 64;
 
-    /** Iterations of one turn. */
-    private static final int ITERATIONS_MAX = 6;
     /**
      * Connections that a turn writes to only for their pushed messages. The others follow in the next turns. So many
      * subscribers hold up no request, and what is published meanwhile goes out in the same system calls.
@@ -78,7 +78,11 @@ final class LoopTurns implements Turns, CurrentTurn, Timers {
     private final Execution execution;
     private final Backpressure backpressure;
     private final long turnNanosMax;
-    private final LastSteps lastSteps = new LastSteps(this::execute, this::beginTurn);
+    private final FurtherLooks furtherLooks = new FurtherLooks();
+
+    /** What ends a turn before it sends anything, such as the groups of queued jobs. */
+    private final ArrayDeque<Runnable> lastSteps = new ArrayDeque<>();
+
     private final List<TurnMember> ready = new ArrayList<>();
     private final Runnable endIteration = NodeThreads.vital(this::endIteration);
     private final Runnable takeAnotherIteration = this::takeAnotherIteration;
@@ -98,8 +102,6 @@ final class LoopTurns implements Turns, CurrentTurn, Timers {
     private final TurnTimer timer;
     private @Nullable BusyPoll poll;
     private boolean inTurn;
-    private int iterations;
-    private int clientsGathered;
     private long turnMillis;
     private long turnNanos;
     private long neededPosition;
@@ -167,21 +169,30 @@ final class LoopTurns implements Turns, CurrentTurn, Timers {
             // Its arrivals have ended the turn already.
             return;
         }
-        boolean hasGrown = answered.size() > clientsGathered;
-        if (++iterations < ITERATIONS_MAX && hasGrown && hasFewRequests() && !loop.isShuttingDown()) {
-            clientsGathered = answered.size();
+        FurtherLooks.Step step = loop.isShuttingDown() ? FurtherLooks.Step.END : furtherLooks.endIteration(this);
+        if (step == FurtherLooks.Step.LOOK) {
             // A task of its own: what is to run after an iteration is run at once when asked for there.
             loop.execute(takeAnotherIteration);
             sendReadyOfEarlierTurns();
         } else {
-            iterations = 0;
-            clientsGathered = 0;
-            endTurn();
+            endTurn(step == FurtherLooks.Step.END_DRAINED);
         }
     }
 
-    private boolean hasFewRequests() {
-        return data.hasFewRequests() || (lastSteps.count() > 0 && lastSteps.count() < FEW_STEPS);
+    @Override
+    public int servedCount() {
+        return answered.size();
+    }
+
+    @Override
+    public boolean hasFewRequests() {
+        return data.hasFewRequests() || (!lastSteps.isEmpty() && lastSteps.size() < FEW_STEPS);
+    }
+
+    @Override
+    public boolean expectsClients() {
+        // After a long turn other nodes would be idle while they wait for its proposal.
+        return ready.size() > 1 && !lastSteps.isEmpty() && System.nanoTime() - turnNanos < turnNanosMax / 4;
     }
 
     private void takeAnotherIteration() {
@@ -204,7 +215,7 @@ final class LoopTurns implements Turns, CurrentTurn, Timers {
     @Override
     public void maybeEndEarly() {
         if (inTurn && !execution.isDistributed()) {
-            endTurn();
+            endTurn(false);
         }
     }
 
@@ -250,9 +261,11 @@ final class LoopTurns implements Turns, CurrentTurn, Timers {
         neededPosition = Math.max(neededPosition, position);
     }
 
-    private void endTurn() {
+    /** @param isDrained whether the sockets have just been found without requests */
+    private void endTurn(boolean isDrained) {
+        furtherLooks.end();
         dispatcher.section().leave();
-        lastSteps.endTurn(clients());
+        runLastSteps();
         post.endTurn();
         for (int i = 0; i < PUSHED_PER_TURN && !pushedTo.isEmpty(); i++) {
             pushedTo.remove().run();
@@ -300,10 +313,11 @@ final class LoopTurns implements Turns, CurrentTurn, Timers {
         int clients = ended.size();
         ended.clear();
         data.endTurn(position, refusal);
+        boolean mayGetRequests = !isDrained || !ready.isEmpty();
         sendReady();
         long took = System.nanoTime() - turnNanos;
         // After a long turn the next one is likely to be long too, and other nodes would be idle meanwhile.
-        data.flush(took < turnNanosMax);
+        data.flush(mayGetRequests && took < turnNanosMax);
         services.latencyEvents().record("eventloop", took);
         timer.end(turnNanos + took);
         if (inTurn) {
@@ -330,16 +344,16 @@ final class LoopTurns implements Turns, CurrentTurn, Timers {
         }
     }
 
-    private LastSteps.Clients clients() {
-        if (!answered.isEmpty()) {
-            return LastSteps.Clients.SERVED;
+    /** Runs the steps that they add too. */
+    private void runLastSteps() {
+        for (Runnable step = lastSteps.poll(); step != null; step = lastSteps.poll()) {
+            try {
+                step.run();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                // The turn has to end for everybody else.
+                LOG.error("jobs could not be sent or run", e);
+            }
         }
-        // After a long turn other nodes would be idle while they wait for its proposal.
-        boolean expects = ready.size() > 1
-                && lastSteps.count() > 0
-                && System.nanoTime() - turnNanos < turnNanosMax / 4
-                && !loop.isShuttingDown();
-        return expects ? LastSteps.Clients.EXPECTED : LastSteps.Clients.NONE;
     }
 
     private void sendReady() {

@@ -38,9 +38,9 @@ public interface LoopData {
     /**
      * Writes the turn's messages to the sockets, after its clients have been answered.
      *
-     * @param isBrief whether the turn was so brief that they may leave with those of the next one
+     * @param mayLinger whether they may leave with those of the next turn
      */
-    default void flush(boolean isBrief) {}
+    default void flush(boolean mayLinger) {}
 
     /** The log is durable up to {@code position}. */
     default void durable(long position) {}

@@ -9,10 +9,7 @@ public interface Turns {
     /** Begins a turn unless one has begun. */
     void beginTurn();
 
-    /**
-     * Runs a step when a turn has taken in all its requests and messages, and before it sends anything. That is this
-     * turn, unless it has run no request and leaves its steps to the next one.
-     */
+    /** Runs a step when this turn has taken in all its requests and messages, and before it writes the log. */
     void beforeTurnEnds(Runnable step);
 
     /** Has {@link TurnMember#endTurn} called when this turn ends. */
