@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 public record EarlierOperations(List<WriteGroup> writes, List<ReadGroup> reads) {
     public static final EarlierOperations NONE = new EarlierOperations(List.of(), List.of());
 
-    /** Whether the writes have ended, and none of the reads can be repeated any more, and so show a later write. */
+    /** Whether the writes have ended and the reads are settled. A read that is repeated could show a later write. */
     public boolean haveEnded() {
         return openWrites() == null && openReads() == null;
     }
 
-    /** Tells a listener once, when the first of those that have not ended does. Others may be left then. */
+    /** Tells a listener once, when the first open group ends. There must be one, and others may be left then. */
     public void whenOneEnds(Runnable listener) {
         if (openWrites() instanceof WriteGroup open) {
             open.whenDone(listener);

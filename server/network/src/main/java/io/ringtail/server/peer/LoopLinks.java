@@ -164,17 +164,17 @@ public final class LoopLinks implements Transport {
         endTurn(false);
     }
 
-    /** @param isUnhurried whether the turn's messages may leave with those of the next one */
-    public void endTurn(boolean isUnhurried) {
+    /** @param mayLinger whether the turn's messages may leave with those of the next one */
+    public void endTurn(boolean mayLinger) {
         runLastSteps();
         inTurn = false;
-        boolean mayLinger = isUnhurried && !eventLoop().isShuttingDown();
+        boolean canWait = mayLinger && !eventLoop().isShuttingDown();
         int queued = 0;
         for (int i = 0; i < atTurnEnd.size(); i++) {
-            mayLinger &= atTurnEnd.get(i).hasRoomForMore();
+            canWait &= atTurnEnd.get(i).hasRoomForMore();
             queued += atTurnEnd.get(i).queuedMessages();
         }
-        switch (lingering.endTurn(queued, mayLinger)) {
+        switch (lingering.endTurn(queued, canWait)) {
             case SEND -> flush();
             case LINGER -> loop.execute(looked);
             case KEEP -> {}

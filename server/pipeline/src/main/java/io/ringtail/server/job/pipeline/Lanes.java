@@ -63,7 +63,6 @@ final class Lanes {
         boolean takesReplies();
     }
 
-
     private final JobLoop loop;
     private final ClientState client;
     private final Listener listener;
@@ -277,8 +276,8 @@ final class Lanes {
 
         private void submitPlainWrites() {
             runAside(entries.stream()
-                    .takeWhile(entry ->
-                            entry.job.findings().has(Finding.AWAITS_SUBMISSION) && entry.awaited.haveEnded())
+                    .takeWhile(
+                            entry -> entry.job.findings().has(Finding.AWAITS_SUBMISSION) && entry.awaited.haveEnded())
                     .map(entry -> entry.job.again())
                     .toList());
         }
