@@ -344,7 +344,7 @@ class PipelineTest {
         set.ended();
         settle();
 
-        assertThat(underWay().split(" / ")).containsExactlyInAnyOrder("incr 2;incr 2", "incr 1");
+        assertThat(underWay()).isEqualTo("incr 2;incr 2 / incr 1");
         answerAll();
     }
 
