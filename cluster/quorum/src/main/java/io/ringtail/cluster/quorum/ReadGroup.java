@@ -150,18 +150,21 @@ public final class ReadGroup {
     private void ended(int reads) {
         pending -= reads;
         Runnable listener = whenDone;
-        if (pending == 0 && listener != null) {
-            whenDone = null;
-            listener.run();
+        try {
+            if (pending == 0 && listener != null) {
+                whenDone = null;
+                listener.run();
+            }
+        } finally {
+            maybeTellSettled();
         }
-        maybeTellSettled();
     }
 
     private void maybeTellSettled() {
         List<Runnable> listeners = whenSettled;
         if (listeners != null && isSettled()) {
             whenSettled = null;
-            listeners.forEach(Runnable::run);
+            Listeners.tell(listeners);
         }
     }
 

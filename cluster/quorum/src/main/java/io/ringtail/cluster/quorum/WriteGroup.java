@@ -126,11 +126,12 @@ public final class WriteGroup {
         List<Runnable> others = alsoWhenDone;
         whenDone = null;
         alsoWhenDone = null;
-        if (first != null) {
-            first.run();
-        }
-        if (others != null) {
-            others.forEach(Runnable::run);
+        try {
+            if (first != null) {
+                first.run();
+            }
+        } finally {
+            Listeners.tell(others);
         }
     }
 

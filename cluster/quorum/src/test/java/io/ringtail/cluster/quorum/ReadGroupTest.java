@@ -1,6 +1,7 @@
 package io.ringtail.cluster.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,21 @@ class ReadGroupTest {
         assertThat(told).containsExactly("first", "second");
         group.repeated();
         assertThat(told).hasSize(2);
+    }
+
+    @Test
+    void listenersAreToldBehindOthersThatRunOutOfMemory() {
+        ReadGroup group = of(new long[] {1});
+        List<String> told = new ArrayList<>();
+        Runnable failing = () -> {
+            throw new OutOfMemoryError("planted");
+        };
+        group.whenDone(failing);
+        group.whenSettled(failing);
+        group.whenSettled(() -> told.add("lane"));
+
+        assertThatThrownBy(() -> group.confirmed(1)).hasMessage("planted");
+        assertThat(told).containsExactly("lane");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ringtail.cluster.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,21 @@ class WriteGroupTest {
         group.ended();
 
         assertThat(happened).isEqualTo(listeners);
+    }
+
+    @Test
+    void listenersAreToldBehindOthersThatRunOutOfMemory() {
+        Runnable failing = () -> {
+            throw new OutOfMemoryError("planted");
+        };
+        group.began();
+        group.whenDone(failing);
+        group.whenDone(() -> happened.add("first lane"));
+        group.whenDone(failing);
+        group.whenDone(() -> happened.add("second lane"));
+
+        assertThatThrownBy(group::ended).hasMessage("planted");
+        assertThat(happened).containsExactly("first lane", "second lane");
     }
 
     @Test
