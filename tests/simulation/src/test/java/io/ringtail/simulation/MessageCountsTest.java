@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,34 @@ final class MessageCountsTest {
         // The network has jitter, and a read whose confirmation is slow asks the third replica.
         assertThat(Collections.frequency(requests, READ)).isLessThanOrEqualTo(READS / 10);
         assertThat(requests).contains(CONFIRM).doesNotContain(SCAN);
+    }
+
+    /** Returns the lookups that a read at C costs, if the replica that it asks has a write that C still lacks. */
+    private long lookupsOfOvertakenRead(String write, String reply) {
+        assertThat(stage.ask(A, "SADD " + key + " first")).isEqualTo("1");
+        stage.pass(100);
+        stage.cut(A, C, true);
+        assertThat(stage.ask(A, write)).isEqualTo("1");
+        long before = lookups();
+        requests.clear();
+        stage.lose((from, to, type) -> {
+            stage.cut(A, C, false);
+            return from == C && !requests.add(type);
+        });
+
+        assertThat(stage.ask(C, "SCARD " + key)).isEqualTo(reply);
+        assertThat(requests).containsSubsequence(CONFIRM, CONFIRM);
+        return lookups() - before;
+    }
+
+    @Test
+    void aReadOfTheKeyThatIsBeingWrittenStaysWithTheStamp() {
+        assertThat(lookupsOfOvertakenRead("SADD " + key + " second", "2")).isZero();
+    }
+
+    @Test
+    void aReadGoesByVersionsWhileAnotherKeyOfItsSlotIsBeingWritten() {
+        assertThat(lookupsOfOvertakenRead("SADD " + key + "-other member", "1")).isPositive();
     }
 
     /** The client is answered although its node hears nothing after the first message that the leader sends it. */

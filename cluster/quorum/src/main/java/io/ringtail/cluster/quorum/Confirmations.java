@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,7 @@ final class Confirmations {
         }
         SlotStamp stamp = plan.takesStamps ? node.data().stamps().layout(ring).of(key) : null;
         long base = stamp == null ? 0 : stamp.base();
-        int count = stamp == null || stamp.isDoubted() ? SlotStamp.NOT_IN_SYNC : stamp.readableCount();
+        int count = stamp == null || stamp.prefersVersions(key.token()) ? SlotStamp.NOT_IN_SYNC : stamp.readableCount();
         boolean isInSync = count != SlotStamp.NOT_IN_SYNC;
         if (!(isInSync ? node.data().readInSync(key, into, part) : node.data().read(key, into, part))) {
             return false;
@@ -272,12 +273,16 @@ final class Confirmations {
                 doubtRest(ReadGroup::unanswered);
                 return;
             }
-            int differing = body.readInt();
-            if (differing < 0 || differing > reads.count()) {
-                throw new MalformedMessageException(differing + " of " + reads.count() + " versions differ");
+            int[] differing = readDiffering(body);
+            // The count of unknown bases is left out if it is 0.
+            int unknownBases = body.remaining() > 0 ? body.readVarint(differing.length) : -1;
+            if (unknownBases == 0) {
+                throw new MalformedMessageException("a count of 0 unknown bases");
             }
-            for (int i = 0; i < differing; i++) {
-                int at = body.readVarint(reads.count() - 1);
+            body.finish();
+            lagging.count(memberId, reads.count(), Math.max(0, unknownBases));
+            Consumer<SlotStamp> doubtStamp = unknownBases > 0 ? SlotStamp::doubt : SlotStamp::doubtCount;
+            for (int at : differing) {
                 if (at < reads.told()) {
                     if (reads.allTold()) {
                         // The member was slow, and nobody waits for it any more.
@@ -289,18 +294,24 @@ final class Confirmations {
                 // A slot that other clients keep writing fares better by its keys, until the doubt is cleared. A lock
                 // keeps those clients out, and its holder needs the stamp.
                 if (!reads.nextGroup().isBeforeLock()) {
-                    node.data().stamps().layout().forEachOf(HashSlot.ofToken(reads.nextToken()), SlotStamp::doubt);
+                    node.data().stamps().layout().forEachOf(HashSlot.ofToken(reads.nextToken()), doubtStamp);
                 }
                 doubt(ReadGroup::doubted);
             }
-            // The count of unknown bases is left out if it is 0.
-            int unknownBases = body.remaining() > 0 ? body.readVarint(differing) : -1;
-            if (unknownBases == 0) {
-                throw new MalformedMessageException("a count of 0 unknown bases");
-            }
-            lagging.count(memberId, reads.count(), Math.max(0, unknownBases));
-            body.finish();
             confirmBefore(reads.count());
+        }
+
+        /** The places of the reads that the member does not confirm. */
+        private int[] readDiffering(MessageReader body) {
+            int count = body.readInt();
+            if (count < 0 || count > reads.count()) {
+                throw new MalformedMessageException(count + " of " + reads.count() + " versions differ");
+            }
+            int[] places = new int[count];
+            for (int i = 0; i < count; i++) {
+                places[i] = body.readVarint(reads.count() - 1);
+            }
+            return places;
         }
 
         private void confirmBefore(int end) {

@@ -34,6 +34,8 @@ public final class SlotStamp {
 
     private static final long[] NO_STRAYS = {};
 
+    private static final long NO_TOKEN = 0;
+
     /** What the stamps of a node share. */
     interface Keeper {
         /** A name that no base has had; 0 if this node may have forgotten writes of the slot. */
@@ -68,6 +70,9 @@ public final class SlotStamp {
     private volatile int readableCount = NOT_IN_SYNC;
 
     private volatile boolean isDoubted;
+
+    /** Of the key that a proposal has changed last. Only the speed of reads depends on it. */
+    private volatile long storedToken;
 
     /** The count of ticks at the last change. Guarded by this. */
     private long changedAfterTicks;
@@ -234,6 +239,12 @@ public final class SlotStamp {
 
     /** Another replica has another stamp. The leader is asked soon which of the two is behind. */
     public void doubt() {
+        storedToken = NO_TOKEN;
+        doubtCount();
+    }
+
+    /** The same for a replica that has this base, and so is most likely ahead by a proposal. */
+    public void doubtCount() {
         if (!isDoubted) {
             isDoubted = true;
             keeper.unsettle(position);
@@ -244,8 +255,12 @@ public final class SlotStamp {
         isDoubted = false;
     }
 
-    public boolean isDoubted() {
-        return isDoubted;
+    /**
+     * Whether a read had better be confirmed by the versions of its key. They match in spite of writes to the slot's
+     * other keys. For the key that is being written they fail as often as the stamp, and cost much more.
+     */
+    public boolean prefersVersions(long token) {
+        return isDoubted && token != storedToken;
     }
 
     public synchronized StampReport report() {
@@ -296,8 +311,11 @@ public final class SlotStamp {
         hasWaited &= through == before || strays.length > 0;
     }
 
-    /** Whether a change that the store reports now is a stray that matters. */
-    boolean minds() {
+    /** The store reports a change of a key. Returns whether that is a stray that matters. */
+    boolean minds(long token) {
+        if (isStoring && storedToken != token) {
+            storedToken = token;
+        }
         return !isStoring && base != 0 && !keeper.has(Flaw.STRAY_KEEPS_SYNC);
     }
 

@@ -145,7 +145,7 @@ public final class Stamps {
         @Override
         public void changed(Key key, Record written) {
             SlotStamp stamp = layout().of(key);
-            if (stamp != null && stamp.minds()) {
+            if (stamp != null && stamp.minds(key.token())) {
                 stamp.strayed(() -> hash(key, written));
             }
         }

@@ -76,6 +76,22 @@ final class SlotStampTest {
     }
 
     @Test
+    void aDoubtedSlotPrefersVersionsUnlessAProposalOfTheKeyMayBeTheCause() {
+        Stamp stamp = propose();
+        boolean ignored = follower.beginStoring(stamp, false);
+        assertThat(follower.minds(5)).isFalse();
+        follower.endStoring(stamp.base(), stamp.count(), true);
+        assertThat(follower.prefersVersions(6)).isFalse();
+
+        follower.doubtCount();
+        assertThat(follower.prefersVersions(5)).isFalse();
+        assertThat(follower.prefersVersions(6)).isTrue();
+
+        follower.doubt();
+        assertThat(follower.prefersVersions(5)).isTrue();
+    }
+
+    @Test
     void aLayoutKnowsWhichStampsItsNodeReplicates() {
         Keyspace wide = new Keyspace("wide:", 5, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false);
         Ring ring = Ring.of(QuorumWorld.topology(7, 1, Keyspace.DEFAULT, wide));
