@@ -303,7 +303,7 @@ public final class ClusterDataSource implements DataSource {
         }
         LOG.info("node {} of cluster '{}' at {}:{} for nodes, {} for clients", settings.self().name(),
                 settings.clusterName(), settings.self().host(), nodePort, clientPort);
-        if (node.partitionsCatchingUp() > 0) {
+        if (node.partitionsCatchingUp() > 0 && !node.isAlone()) {
             LOG.warn("this node has lost power, or its data directory is a copy: it counts toward no majority until it"
                     + " has compared its data with all other replicas");
         }

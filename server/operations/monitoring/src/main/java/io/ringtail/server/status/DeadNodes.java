@@ -47,7 +47,8 @@ record DeadNodes(Topology topology, LongPredicate isDown, Findings.Changes chang
 
     private Status.Finding of(Member member, long successor) {
         boolean isEmptied = waiting.stream().anyMatch(member::isNamesakeOf);
-        String text = "Node " + Reporter.address(topology, member.id()) + " is down"
+        String text = (isReplacedInPlace(member, successor) ? "The former node at " : "Node ")
+                + Reporter.address(topology, member.id()) + " is down"
                 + (isEmptied ? ", and an empty node waits at its address" : "");
         String advice = switch (changes) {
             case NONE -> "Start it with its data directory, or with a copy of that. An empty node is not enough.";
@@ -57,7 +58,14 @@ record DeadNodes(Topology topology, LongPredicate isDown, Findings.Changes chang
         return new Status.Finding(true, text, advice);
     }
 
+    private boolean isReplacedInPlace(Member member, long successor) {
+        return topology.members().stream().anyMatch(other -> other.id() == successor && other.isNamesakeOf(member));
+    }
+
     private String whileAllCanChange(Member member, long successor) {
+        if (isReplacedInPlace(member, successor)) {
+            return "The new node at that address takes its place.";
+        }
         if (successor != 0) {
             return "Node " + Reporter.address(topology, successor) + " takes its place.";
         }
