@@ -281,7 +281,7 @@ final class Confirmations {
             }
             body.finish();
             lagging.count(memberId, reads.count(), Math.max(0, unknownBases));
-            Consumer<SlotStamp> doubtStamp = unknownBases > 0 ? SlotStamp::doubt : SlotStamp::doubtCount;
+            Consumer<SlotStamp> doubtStamp = unknownBases > 0 ? SlotStamp::doubt : SlotStamp::doubtAsOvertaken;
             for (int at : differing) {
                 if (at < reads.told()) {
                     if (reads.allTold()) {

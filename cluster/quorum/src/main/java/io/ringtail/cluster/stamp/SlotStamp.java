@@ -240,11 +240,11 @@ public final class SlotStamp {
     /** Another replica has another stamp. The leader is asked soon which of the two is behind. */
     public void doubt() {
         storedToken = NO_TOKEN;
-        doubtCount();
+        doubtAsOvertaken();
     }
 
     /** The same for a replica that has this base, and so is most likely ahead by a proposal. */
-    public void doubtCount() {
+    public void doubtAsOvertaken() {
         if (!isDoubted) {
             isDoubted = true;
             keeper.unsettle(position);
@@ -311,11 +311,15 @@ public final class SlotStamp {
         hasWaited &= through == before || strays.length > 0;
     }
 
-    /** The store reports a change of a key. Returns whether that is a stray that matters. */
-    boolean minds(long token) {
+    /** The store reports a change of the key with that token. */
+    void noteChange(long token) {
         if (isStoring && storedToken != token) {
             storedToken = token;
         }
+    }
+
+    /** Whether a change that the store reports now is a stray that matters. */
+    boolean minds() {
         return !isStoring && base != 0 && !keeper.has(Flaw.STRAY_KEEPS_SYNC);
     }
 

@@ -145,7 +145,11 @@ public final class Stamps {
         @Override
         public void changed(Key key, Record written) {
             SlotStamp stamp = layout().of(key);
-            if (stamp != null && stamp.minds(key.token())) {
+            if (stamp == null) {
+                return;
+            }
+            stamp.noteChange(key.token());
+            if (stamp.minds()) {
                 stamp.strayed(() -> hash(key, written));
             }
         }

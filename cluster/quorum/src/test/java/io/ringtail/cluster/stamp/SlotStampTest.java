@@ -79,11 +79,11 @@ final class SlotStampTest {
     void aDoubtedSlotPrefersVersionsUnlessAProposalOfTheKeyMayBeTheCause() {
         Stamp stamp = propose();
         boolean ignored = follower.beginStoring(stamp, false);
-        assertThat(follower.minds(5)).isFalse();
+        follower.noteChange(5);
         follower.endStoring(stamp.base(), stamp.count(), true);
         assertThat(follower.prefersVersions(6)).isFalse();
 
-        follower.doubtCount();
+        follower.doubtAsOvertaken();
         assertThat(follower.prefersVersions(5)).isFalse();
         assertThat(follower.prefersVersions(6)).isTrue();
 
