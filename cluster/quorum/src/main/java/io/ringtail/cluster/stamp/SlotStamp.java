@@ -36,20 +36,6 @@ public final class SlotStamp {
 
     private static final long NO_TOKEN = 0;
 
-    /** What the stamps of a node share. */
-    interface Keeper {
-        /** A name that no base has had; 0 if this node may have forgotten writes of the slot. */
-        long newBase(int slot);
-
-        /** Has {@link #look} called soon. */
-        void unsettle(int position);
-
-        /** How many {@linkplain Stamps#tick ticks} there have been. */
-        long tickCount();
-
-        boolean has(Flaw flaw);
-    }
-
     /** The result of a {@link #look}. */
     public enum Condition {
         IN_SYNC,
@@ -63,7 +49,7 @@ public final class SlotStamp {
     /** Its place in the {@link StampLayout}. */
     public final int position;
 
-    private final Keeper keeper;
+    private final StampKeeper keeper;
 
     // Written under this. A reader that finds both unchanged has seen no change in between.
     private volatile long base;
@@ -100,7 +86,7 @@ public final class SlotStamp {
     private long lastProposalId;
     private boolean isTrusted;
 
-    SlotStamp(int position, Keeper keeper) {
+    SlotStamp(int position, StampKeeper keeper) {
         this.position = position;
         this.keeper = keeper;
     }

@@ -58,7 +58,7 @@ public final class StampLayout {
     }
 
     /** The layout of the next ring. It keeps these stamps if they stand for the same keys there. */
-    StampLayout followedBy(Ring next, long selfId, SlotStamp.Keeper keeper) {
+    StampLayout followedBy(Ring next, long selfId, StampKeeper keeper) {
         List<List<Keyspace>> nextGroups = next.hasOnly(selfId)
                 ? List.of()
                 : AlikeKeyspaces.of(next).stream()

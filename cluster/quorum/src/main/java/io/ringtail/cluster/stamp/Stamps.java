@@ -114,7 +114,7 @@ public final class Stamps {
         return new Digest().hash(key, record);
     }
 
-    private final class Keeper implements SlotStamp.Keeper {
+    private final class Keeper implements StampKeeper {
         @Override
         public long newBase(int slot) {
             long token = HashSlot.firstToken(slot);

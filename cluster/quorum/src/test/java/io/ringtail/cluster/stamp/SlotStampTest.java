@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SlotStampTest {
     private static final long TERM = 7;
 
-    private final SlotStamp.Keeper keeper = new SlotStamp.Keeper() {
+    private final StampKeeper keeper = new StampKeeper() {
         @Override
         public long tickCount() {
             return 0;
