@@ -214,6 +214,11 @@ final class Stage implements AutoCloseable {
         }
     }
 
+    /** Each message from or to a node takes so much longer. */
+    void moveAway(int node, long millis) {
+        world.network().distance((one, other) -> one.index() == node || other.index() == node, millis * MILLI);
+    }
+
     /** Starts one more node. */
     void join() {
         cluster.suffer(new Fault(world.nowNanos(), Fault.Kind.JOIN, 0, 0, 0, 0));

@@ -445,7 +445,9 @@ public final class Campaign {
         if (!wanted.isEmpty()) {
             wanted.forEach(shard -> tenures.put(shard, new Tenure.Standing()));
             wanted.forEach(shard -> firstStoodNanos.putIfAbsent(shard, at.loop.nanoTime()));
-            new Election(candidate, shards, this::isOverdue, election -> elected(election, wanted)).begin(wanted);
+            long stoodMillis = wanted.stream().mapToLong(this::stoodMillis).max().orElseThrow();
+            new Election(candidate, shards, this::isOverdue, stoodMillis, election -> elected(election, wanted))
+                    .begin(wanted);
         }
     }
 

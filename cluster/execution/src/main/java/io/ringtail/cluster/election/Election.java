@@ -50,13 +50,19 @@ final class Election {
     private final Candidate candidate;
     private final ShardLoop at;
     private final Predicate<Shard> isOverdue;
+    private final long stoodMillis;
     private final Consumer<Election> ended;
     private List<Poll.Told> told = List.of();
     private int unfinished = 1;
 
-    /** @param isOverdue whether a shard has waited long enough for the leaders of its entries' other shards */
-    Election(Candidate candidate, Shards shards, Predicate<Shard> isOverdue, Consumer<Election> ended) {
+    /**
+     * @param isOverdue whether a shard has waited long enough for the leaders of its entries' other shards
+     * @param stoodMillis how long the candidate has tried before
+     */
+    Election(Candidate candidate, Shards shards, Predicate<Shard> isOverdue, long stoodMillis,
+            Consumer<Election> ended) {
         this.isOverdue = isOverdue;
+        this.stoodMillis = stoodMillis;
         this.candidate = candidate;
         this.at = candidate.at();
         this.shards = shards;
@@ -73,7 +79,7 @@ final class Election {
     }
 
     private void poll(Step step, Collection<Shard> of, Consumer<Poll> then) {
-        Poll.begin(candidate, shards, step, term, of, then);
+        Poll.begin(candidate, shards, step, term, of, stoodMillis, then);
     }
 
     private void promised(Poll poll) {

@@ -37,10 +37,20 @@ final class Poll implements Calls.Callback {
     /** An entry that a replica holds. */
     record Told(LogEntry entry, boolean isCommitted) {}
 
-    /** The replicas that have granted one shard. */
+    /** What the replicas have said of one shard. */
     private static final class Tally {
         final List<Long> voters = new ArrayList<>(3);
+        final int majority;
         int trusted;
+        int refused;
+
+        Tally(int majority) {
+            this.majority = majority;
+        }
+
+        boolean mayWinNextTime() {
+            return trusted + refused >= majority;
+        }
     }
 
     final Set<Shard> won = new LinkedHashSet<>();
@@ -61,19 +71,26 @@ final class Poll implements Calls.Callback {
     private final Set<Shard> wonByAll = new HashSet<>();
 
     private final int wantedCount;
+
+    /** From when on a poll that has met refusals may end without its stragglers. */
+    private final long retryNanos;
+
     private boolean isOver;
 
-    private Poll(Candidate candidate, Shards shards, int wantedCount, Consumer<Poll> ended) {
+    private Poll(Candidate candidate, Shards shards, int wantedCount, long stoodMillis, Consumer<Poll> ended) {
         this.shards = shards;
         this.at = candidate.at();
         this.candidate = candidate;
         this.node = at.node;
         this.wantedCount = wantedCount;
+        retryNanos = at.nanosIn(stoodMillis);
         this.ended = ended;
     }
 
-    static void begin(Candidate candidate, Shards shards, Step step, long term, Collection<Shard> wanted, Consumer<Poll> ended) {
-        Poll poll = new Poll(candidate, shards, wanted.size(), ended);
+    /** @param stoodMillis how long the candidate has tried before this election */
+    static void begin(Candidate candidate, Shards shards, Step step, long term, Collection<Shard> wanted,
+            long stoodMillis, Consumer<Poll> ended) {
+        Poll poll = new Poll(candidate, shards, wanted.size(), stoodMillis, ended);
         for (Shard shard : wanted) {
             Shards.Seat seat = Objects.requireNonNull(shards.seat(shard.id));
             seat.candidates().forEach(member -> poll.asked.computeIfAbsent(member, _ -> new ArrayList<>()).add(seat));
@@ -123,6 +140,8 @@ final class Poll implements Calls.Callback {
             int from = in.skip(size);
             MessageReader kept = new MessageReader().wrap(Arrays.copyOfRange(in.array(), from, from + size), 0, size);
             node.locked(() -> count(memberId, kept));
+        } else {
+            asked.getOrDefault(memberId, List.of()).forEach(seat -> tallyOf(seat).refused++);
         }
         failed(memberId, false);
     }
@@ -142,6 +161,8 @@ final class Poll implements Calls.Callback {
             // A leader that cannot go above a replica's clock could write beneath what that replica holds.
             if (vote != Vote.REFUSED && !node.clock.isTooFarAhead(hlc)) {
                 granted.add(seat);
+            } else {
+                tallyOf(seat).refused++;
             }
             hasLearnt |= candidate.log().establish(seat.shard(), in.readLong());
         }
@@ -157,14 +178,18 @@ final class Poll implements Calls.Callback {
         granted.forEach(seat -> tally(seat, memberId, !forgotten.contains(seat.shard())));
     }
 
+    private Tally tallyOf(Shards.Seat seat) {
+        return tallies.computeIfAbsent(seat.shard(), _ -> new Tally(seat.council().majority()));
+    }
+
     private void tally(Shards.Seat seat, long memberId, boolean isTrusted) {
-        Tally tally = tallies.computeIfAbsent(seat.shard(), _ -> new Tally());
+        Tally tally = tallyOf(seat);
         tally.voters.add(memberId);
         tally.trusted += isTrusted ? 1 : 0;
-        if (tally.trusted >= seat.council().majority()) {
+        if (tally.trusted >= tally.majority) {
             won.add(seat.shard());
             wonByAll.remove(seat.shard());
-        } else if (tally.voters.size() >= seat.council().majority()
+        } else if (tally.voters.size() >= tally.majority
                 && at.awaited(seat).allMatch(tally.voters::contains)) {
             won.add(seat.shard());
             wonByAll.add(seat.shard());
@@ -192,12 +217,20 @@ final class Poll implements Calls.Callback {
     private void awaitStragglers() {
         boolean hasWon = !won.isEmpty();
         at.later(STRAGGLER_MILLIS, () -> {
-            if (isOver || hasWon || asked.keySet().stream().noneMatch(at::reaches)) {
+            if (isOver || hasWon || asked.keySet().stream().noneMatch(at::reaches) || prefersRetry()) {
                 end();
             } else {
                 awaitStragglers();
             }
         });
+    }
+
+    /**
+     * A member that is reached may be busy for seconds, and is not needed if those who refused agree the next time. But
+     * they may refuse for good, and that member may be far away. So each try waits as long as all before it have taken.
+     */
+    private boolean prefersRetry() {
+        return at.isPast(retryNanos) && tallies.values().stream().anyMatch(Tally::mayWinNextTime);
     }
 
     private void end() {
