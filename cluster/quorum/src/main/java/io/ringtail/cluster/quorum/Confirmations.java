@@ -291,8 +291,8 @@ final class Confirmations {
                     throw new MalformedMessageException("a version that differs is named out of order");
                 }
                 confirmBefore(at);
-                // A slot that other clients keep writing fares better by its keys, until the doubt is cleared. A lock
-                // keeps those clients out, and its holder needs the stamp.
+                // While other clients keep writing a key, the other keys of its slot fare better by their versions.
+                // A lock keeps those clients out, and its holder needs the stamp.
                 if (!reads.nextGroup().isBeforeLock()) {
                     node.data().stamps().layout().forEachOf(HashSlot.ofToken(reads.nextToken()), doubtStamp);
                 }
