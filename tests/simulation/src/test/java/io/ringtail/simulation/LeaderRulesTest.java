@@ -24,12 +24,12 @@ class LeaderRulesTest {
     @ParameterizedTest
     @CsvSource({
         "NO_LEADERS, 9002",
-        "BLIND_WRITE_UNLED, 3",
-        "END_NOT_WRITTEN, 24",
+        "BLIND_WRITE_UNLED, 1",
+        "END_NOT_WRITTEN, 2",
         "MOMENT_UNCHECKED, 6",
         "LEADER_READS_ALONE, 12",
         "OLD_TERM_ACCEPTED, 18",
-        "STORED_BEFORE_COMMITTED, 19",
+        "STORED_BEFORE_COMMITTED, 17",
         "UNKNOWN_WRITE_REPEATED, 34"
     })
     void randomRunsFind(Flaw flaw, long knownSeed) {

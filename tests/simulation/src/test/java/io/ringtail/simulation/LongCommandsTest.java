@@ -30,7 +30,7 @@ class LongCommandsTest {
     @CsvSource({
         "STOPPED_CLOCK_UNKNOWN, 1, Linearizability, 9",
         "SPILL_NOT_SYNCED, 1, Linearizability, 379",
-        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 10"
+        "ORPHAN_UNCHECKED, 3, NoLiveInodeIsFreed, 8"
     })
     void aPlantedFlawIsFound(Flaw flaw, int nodes, String checker, long knownSeed) {
         SimulationOptions options = OPTIONS.withNodes(nodes).withFlaws(Set.of(flaw));

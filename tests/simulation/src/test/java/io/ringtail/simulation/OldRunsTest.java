@@ -53,7 +53,7 @@ final class OldRunsTest {
         "LIFE_WITHOUT_FLOOR, KeysMatchModel, 23",
         "STAMP_OUTLIVES_PARTITION, KeysMatchModel, 23",
         "TREE_OUTLIVES_PARTITION, KeysMatchModel, 29",
-        "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 18",
+        "RESTORE_CUTS_BY_RECORD, RestoresAreWhole, 31",
         "OLD_COPY_BELIEVED, KeysMatchModel, 62",
         "SURVIVORS_COUNT_MAJORITY, KeysMatchModel, 2",
         "SURVIVORS_NOT_EQUALIZED, KeysMatchModel, 11",

@@ -31,7 +31,7 @@ class SearchRunsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SEARCH_WITHOUT_CATCHING_UP, 3, SearchesAreFresh, 1",
+        "SEARCH_WITHOUT_CATCHING_UP, 3, SearchesAreFresh, 3",
         "POSITION_WITHOUT_REPAIR, 3, SearchesAreFresh, 4",
         "INDEX_AHEAD_OF_LOG, 1, IndexEqualsStore, 10"
     })

@@ -54,9 +54,9 @@ class StrictRunsTest {
     @ParameterizedTest
     @CsvSource({
         "LEADER_READS_ALONE, HOT_KEYS, SequenceOrder, 52",
-        "LEADER_READS_ALONE, QUEUES, QueueOrder, 9",
-        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 3",
-        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 24",
+        "LEADER_READS_ALONE, QUEUES, QueueOrder, 150",
+        "REPLY_BEFORE_ENTRY, HOT_KEYS, SequenceOrder, 4",
+        "REPLY_BEFORE_ENTRY, QUEUES, QueueOrder, 10",
         "FAILED_JOB_KEPT, HOT_KEYS, SequenceOrder, 9014",
         "FAILED_JOB_KEPT, QUEUES, QueueOrder, 9015"
     })

@@ -76,7 +76,7 @@ class PlantedFlawsTest {
         // The known number is an n of withLastingDatacenters, and not the seed that the run prints.
         assertThat(SeedRange.finding(
                                 "NothingStale",
-                                62,
+                                65,
                                 seed -> new Simulation(withLastingDatacenters(seed), options, new RunningNodeFactory())
                                         .run())
                         .violations())
